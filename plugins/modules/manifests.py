@@ -95,7 +95,7 @@ options:
     default: []
   jobs_once:
     description:
-      - Internal. Whether a Job with C(ttlSecondsAfterFinished) is created again only if it has changed or, with O(wait), failed.
+      - Internal. Whether a Job with C(ttlSecondsAfterFinished) is created again only if it has changed or failed, or with another new object.
     type: bool
     default: false
   refused_pods:
@@ -283,6 +283,7 @@ class Manifests:
         self._objects = _manifests_plan.sort_by_dependencies(portable_objects)
         self._defined = _manifests_plan.find_defined_kinds(self._objects)
         self._live: dict[_manifests_plan.ObjectIdentity, Mapping[str, Any]] = {}
+        self._expired_jobs: dict[_manifests_plan.ObjectIdentity, Mapping[str, Any]] = {}
 
     def plan_present(self, *, after_changes: bool = False) -> list[_manifests_plan.ObjectStep]:
         """Plan all objects with a dry run. Collect everything that the API server rejects in one error."""
@@ -301,6 +302,9 @@ class Manifests:
                 rejected.append(f"{_manifests_plan.identify(wanted)}: {cause}")
         if rejected:
             raise _client.KubernetesError("Nothing was changed, because the API server refuses: " + "; ".join(rejected))
+        # A Job may have to complete a new object, such as a webhook configuration with its CA.
+        if any(step.action == _manifests_plan.CREATE and step.identity.kind != "Job" for step in steps):
+            return [self._repeat_expired_job(step) for step in steps]
         return steps
 
     def plan_absent(self) -> list[_manifests_plan.ObjectStep]:
@@ -335,16 +339,19 @@ class Manifests:
                 ) from None
             done.append(f"{step.identity} {step.action}")
 
-    def settle_jobs(self, steps: list[_manifests_plan.ObjectStep], *, has_waited: bool) -> None:
+    def settle_jobs(self, steps: list[_manifests_plan.ObjectStep]) -> bool:
         """Give the finished Jobs their TTL, and mark those that must not run again.
 
         The TTL comes this late because a Job that is gone does not tell whether it has failed.
+        Return whether all have succeeded.
         """
+        have_succeeded = True
         for step in steps:
             if not step.wanted or not self._runs_once(step.wanted):
                 continue
             state = _readiness.check_readiness(self._live.pop(step.identity))
-            if has_waited and not state.ready and not state.terminal:
+            have_succeeded &= state.ready
+            if not state.ready and not state.terminal:
                 continue
             if not state.terminal:
                 marker = _expiring_jobs.build_marker(step.wanted)
@@ -354,6 +361,7 @@ class Manifests:
             live = self._client.get(path)
             if live and not _expiring_jobs.has_ttl(live):
                 self._client.apply(path, step.wanted, manager=self._manager)
+        return have_succeeded
 
     def remember(self, record: str, objects: list[dict[str, Any]]) -> None:
         """Write a record of the wanted objects and their current state."""
@@ -402,6 +410,10 @@ class Manifests:
     def _runs_once(self, wanted: Mapping[str, Any]) -> bool:
         return self._jobs_once and _expiring_jobs.has_ttl(wanted)
 
+    def _repeat_expired_job(self, step: _manifests_plan.ObjectStep) -> _manifests_plan.ObjectStep:
+        job = self._expired_jobs.get(step.identity)
+        return _manifests_plan.plan_present(job, live=None, result=None, manager=self._manager) if job else step
+
     def _find_marker(self, job: Mapping[str, Any]) -> Optional[Mapping[str, Any]]:
         """Return the marker which says that this Job has run."""
         marker = self._client.get(_expiring_jobs.build_marker_path(_manifests_plan.identify(job)))
@@ -416,14 +428,16 @@ class Manifests:
             marker = self._find_marker(wanted) if live is None and self._runs_once(wanted) else None
             if marker:
                 self._live[_manifests_plan.identify(marker)] = marker
+                self._expired_jobs[name] = wanted
                 return _manifests_plan.ObjectStep(name, _manifests_plan.UNCHANGED)
             if live is not None:
                 self._live[name] = live
                 if name.name in self._shared and not _manifests_plan.list_owned_fields(live, self._manager):
                     self.warnings[name] = "somebody else has installed it, so it stays as it is."
                     return _manifests_plan.ObjectStep(name, _manifests_plan.UNCHANGED)
+            awaits_ttl = live is not None and self._runs_once(wanted) and _expiring_jobs.awaits_ttl(live)
             try:
-                result = self._dry_run(name, wanted)
+                result = self._dry_run(name, _expiring_jobs.remove_ttl(wanted) if awaits_ttl else wanted)
             except _client.KubernetesError as error:
                 if live is None or not _replacement.find_stuck_fields(error, kind=name.kind):
                     raise
@@ -473,7 +487,10 @@ class Manifests:
         if step.action == _manifests_plan.REPLACE:
             copy = _replacement.delete_with_copy(self._client, path, self._live[step.identity])
             self.warnings[step.identity] += f" The former one is in {copy} on {socket.gethostname()}."
-        wanted = _expiring_jobs.remove_ttl(step.wanted) if self._runs_once(step.wanted) else step.wanted
+        wanted = step.wanted
+        if self._runs_once(wanted):
+            self._client.delete(_expiring_jobs.build_marker_path(step.identity))
+            wanted = _expiring_jobs.remove_ttl(wanted)
         self._live[step.identity] = self._client.apply(path, wanted, manager=self._manager)
         if step.identity.kind == "CustomResourceDefinition":
             _crd_changes.wait_until_served(self._client, path, self._live[step.identity])
@@ -586,12 +603,12 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         manifests.apply(steps)
         if parameters["wait"]:
             pending = wait(manifests, steps, timeout=seconds)
-        manifests.settle_jobs(steps, has_waited=parameters["wait"])
+        jobs_are_done = manifests.settle_jobs(steps)
         if present and pending.causes:
             refusals = _refused_pods.explain(client, (step.identity.namespace for step in steps))
             pending = _manifests_plan.PendingObjects((*pending.causes, *refusals), pending.terminal)
         # Without a record, the next run checks the objects and waits for them again.
-        if present and parameters["record"] and not pending.causes:
+        if present and parameters["record"] and jobs_are_done and not pending.causes:
             manifests.remember(parameters["record"], objects)
     warnings += [_hide_secrets(warning, objects) for warning in client.warnings]
     warnings += [f"{name}: {text}" for name, text in manifests.warnings.items()]

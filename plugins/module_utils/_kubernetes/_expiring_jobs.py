@@ -13,7 +13,7 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
     ObjectIdentity,
     identify,
@@ -26,6 +26,11 @@ def has_ttl(manifest: Mapping[str, Any]) -> bool:
     spec = manifest.get("spec")
     is_job = (manifest["apiVersion"], manifest["kind"]) == ("batch/v1", "Job")
     return is_job and isinstance(spec, Mapping) and spec.get(_TTL) is not None
+
+
+def awaits_ttl(live: Mapping[str, Any]) -> bool:
+    """Return whether a Job lacks its TTL only because no run has seen it succeed. That is no difference."""
+    return not has_ttl(live) and not _readiness.check_readiness(live).terminal
 
 
 def remove_ttl(job: Mapping[str, Any]) -> Mapping[str, Any]:
