@@ -13,9 +13,9 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes, _pod_security
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_security
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import (
@@ -46,6 +46,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "extend_timeout": {"type": "bool", "default": False},
     "helm": {"type": "str", "default": "helm"},
     "name": {"type": "str", "required": True},
+    "namespaces": {"type": "list", "elements": "str", "default": []},
     "pki_directory": {"type": "path", "required": True},
     "pki_passphrase": {"type": "str", "default": "", "no_log": True},
     "pod_security": {"type": "dict", "default": {}},
@@ -97,6 +98,10 @@ class ActionModule(_base.LocalAction):
         return {**release.result, "failed": True, "msg": f"Release {release.chart.title}: {failure}"}
 
 
+def _describe_definitions(definitions: _crds.DefinitionPlan) -> list[tuple[str, list[str]]]:
+    return [(f"{verb} {to_one_line(_objects.describe(item))}", []) for verb, item in definitions.to_apply]
+
+
 class _Release:
     """Brings one Helm release into the state of the task. C(result) has what has changed so far."""
 
@@ -134,19 +139,101 @@ class _Release:
         reason = self._history.explain_difference(source.digest, self._values)
         if not reason and missing:
             reason = "objects are missing"
-        if not reason:
-            return
-
-        content = source.content
-        clear_text_label = _values.encode_clear_text_label(self._values, self._clear_text)
-        wanted = _render.WantedRelease(self.chart, content, self._values, clear_text_label)
-        if self._arguments["state"] != "fetched":
+        if self._arguments["state"] == "fetched":
+            if reason:
+                self._check_early(self._build_wanted(source), cluster, before=before)
+        elif reason:
             existing = [manifest for manifest in before if manifest not in missing]
-            self._deploy(wanted, cluster, before=existing, reason=reason)
-            return
+            self._deploy(self._build_wanted(source), cluster, before=existing, reason=reason)
+        elif cluster and not self.chart.skip_crds:
+            self._catch_up_definitions(source, cluster)
+
+    def _build_wanted(self, source: _source.ChartSource) -> _render.WantedRelease:
+        clear_text_label = _values.encode_clear_text_label(self._values, self._clear_text)
+        return _render.WantedRelease(self.chart, source.content, self._values, clear_text_label)
+
+    def _check_early(
+        self,
+        wanted: _render.WantedRelease,
+        cluster: ReleaseClient | None,
+        *,
+        before: Sequence[_objects.KubernetesObject],
+    ) -> None:
+        """Render the chart, and warn of what would fail the release after the hosts have changed."""
         rendering = self._render_chart(wanted, cluster)
-        if not cluster:
-            self._check_pod_security(rendering, None, before=())
+        if cluster and self._action._task.check_mode:
+            return
+        try:
+            self._check_pod_security(rendering, cluster, before=before)
+            if cluster and before:
+                directory = self._read_crd_directories(wanted, cluster)
+                self._warn([self._plan_definitions(directory, rendering, cluster).explain_refusal()])
+        except ChartError as refusal:
+            self._warn([str(refusal).removesuffix(".")])
+
+    def _read_crd_directories(
+        self, wanted: _render.WantedRelease, cluster: ReleaseClient | None
+    ) -> list[_objects.KubernetesObject]:
+        kubernetes = self._topology["versions"]["kubernetes"]
+        return _render.read_crd_directories(wanted, helm=self._helm, cluster=cluster, kubernetes=kubernetes)
+
+    def _plan_definitions(
+        self,
+        directory: Sequence[_objects.KubernetesObject],
+        rendering: _render.RenderedRelease,
+        cluster: ReleaseClient | None,
+    ) -> _crds.DefinitionPlan:
+        return _crds.plan_definitions(
+            directory,
+            [*rendering.hooks, *rendering.objects],
+            cluster=cluster,
+            defined=self._arguments["defined"],
+            reducible=self._arguments["reducible"],
+        )
+
+    def _catch_up_definitions(self, source: _source.ChartSource, cluster: ReleaseClient) -> None:
+        """Apply the directory crds of an unchanged release if no run has done so, or if a loss is confirmed now."""
+        last = self._history.revisions[-1]
+        # Only the names of definitions have dots.
+        confirmed = [name for name in self._arguments["reducible"] if "." in name]
+        if last.get_label(_history.CRDS_LABEL) == _history.APPLIED and not confirmed:
+            return
+        try:
+            directory = self._read_crd_directories(self._build_wanted(source), cluster)
+        except (ChartError, ArtifactError) as error:
+            # An unchanged release needs neither Helm nor its repository.
+            self._warn([f"Its CustomResourceDefinitions may be outdated: {str(error).removesuffix('.')}"])
+            return
+        definitions = self._plan_definitions(directory, _render.RenderedRelease(), cluster)
+        definitions.keep_only_outdated(cluster, reducible=confirmed)
+        definitions.drop_unchanged(cluster)
+        self._warn([definitions.explain_refusal(), *definitions.warnings])
+        if definitions.to_apply:
+            headline = f"chart {last.chart} (only its directory crds)"
+            self._report_change("upgrade", headline, _describe_definitions(definitions), content=source.digest)
+        if self._changes_cluster:
+            cluster.apply_definitions(manifest for _verb, manifest in definitions.to_apply)
+            if not definitions.refused:
+                cluster.patch_revision(last, {"metadata": {"labels": {_history.CRDS_LABEL: _history.APPLIED}}})
+
+    def _render_and_check(
+        self,
+        wanted: _render.WantedRelease,
+        cluster: ReleaseClient | None,
+        *,
+        before: Sequence[_objects.KubernetesObject],
+    ) -> tuple[_render.RenderedRelease, _crds.DefinitionPlan]:
+        """Refuse pods that cannot start, and definitions that lose something."""
+        directory = self._read_crd_directories(wanted, cluster)
+        rendering = self._render_chart(wanted, cluster, definitions=directory)
+        self._check_pod_security(rendering, cluster, before=before)
+        definitions = self._plan_definitions(directory, rendering, cluster)
+        if definitions.refused:
+            raise ChartError(definitions.explain_refusal())
+        if cluster:
+            definitions.drop_unchanged(cluster)
+        self._warn(definitions.warnings)
+        return rendering, definitions
 
     def _deploy(
         self,
@@ -156,23 +243,19 @@ class _Release:
         before: Sequence[_objects.KubernetesObject],
         reason: str,
     ) -> None:
-        kubernetes = self._topology["versions"]["kubernetes"]
-        directory = _render.read_crd_directories(wanted, helm=self._helm, cluster=cluster, kubernetes=kubernetes)
-        rendering = self._render_chart(wanted, cluster, definitions=directory)
-        self._check_pod_security(rendering, cluster, before=before)
-        definitions = _crds.plan_definitions(
-            directory,
-            [*rendering.hooks, *rendering.objects],
-            cluster=cluster,
-            defined=self._arguments["defined"],
-            reducible=self._arguments["reducible"],
-        )
-        if definitions.refused:
-            raise ChartError(strip_unprintable(_crd_changes.explain_refusal(definitions.refused)))
-        self._warn(definitions.warnings)
+        rendering, definitions = self._render_and_check(wanted, cluster, before=before)
         self._report_deployment(wanted, rendering, definitions, before=before, reason=reason)
         if not cluster or not self._changes_cluster:
             return
+        if rendering.postponed:
+            # The API server can render the templates once it has the kinds of the directory crds.
+            cluster.apply_definitions(manifest for _verb, manifest in definitions.to_apply)
+            rendering, definitions = self._render_and_check(wanted, cluster, before=before)
+        if rendering.postponed:
+            reason = self._build_mask().redact_error(rendering.postponed)
+            raise ChartError(
+                f"Helm refuses the chart: {reason}. Check its values, and that the cluster has all its kinds."
+            )
         cluster = self._extend_timeout(rendering.hooks, cluster)
         try:
             self._build_operator().deploy(
@@ -264,7 +347,7 @@ class _Release:
             minutes += math.ceil(_apply.compute_command_timeout(self._timeout) / 60)
         servers = _access.list_server_urls(self._topology)
         client = _access.connect(servers, store=self._store, helm=self._helm, minutes=minutes)
-        return ReleaseClient(client, self.chart)
+        return ReleaseClient(client, self.chart, namespaces=self._arguments["namespaces"])
 
     def _extend_timeout(self, hooks: Sequence[_objects.KubernetesObject], cluster: ReleaseClient) -> ReleaseClient:
         """Give the hooks the time that they ask for. Return a connection whose certificate lasts that long."""
@@ -373,7 +456,7 @@ class _Release:
             changes.append((f"run the hook {hook_name}", []))
         if rendering.postponed:
             changes = [("its objects are not known yet", [])]
-        changes += [(f"{verb} {to_one_line(_objects.describe(item))}", []) for verb, item in definitions.to_apply]
+        changes += _describe_definitions(definitions)
         # The inputs, because templates may generate random values. A plan file has only a keyed digest of them.
         content = [wanted.content.digest, wanted.values]
         self._report_change(self._history.action, headline, changes, content=content)

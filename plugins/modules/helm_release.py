@@ -45,6 +45,11 @@ options:
     type: list
     elements: str
     default: []
+  namespaces:
+    description: The namespaces that entries of the inventory name. The release may take them over if its templates have them.
+    type: list
+    elements: str
+    default: []
   extend_timeout:
     description: Whether O(wait_timeout) rises to the C(activeDeadlineSeconds) of a hook.
     type: bool

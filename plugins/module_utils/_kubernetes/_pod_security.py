@@ -121,8 +121,9 @@ class PodSecurityCheck:
         level = self._find_level(namespace)
         if level not in LEVELS or level == PRIVILEGED:
             return ""
+        host_access = ", ".join(sorted(set(_list_host_access(pod))))
         if not self._client:
-            return ", ".join(sorted(set(_list_host_access(pod))))
+            return host_access
         # In a preview, the namespace may be missing, or have its former level.
         live = self._read_namespace(namespace)
         is_current = live is not None and read_levels([live]).get(namespace, level) == level
@@ -132,7 +133,8 @@ class PodSecurityCheck:
             match = _VIOLATION.search(message.replace('\\"', '"'))
             if match and LEVELS.index(match[1]) <= LEVELS.index(level):
                 return f"the level {match[1]} forbids {match[2]}"
-        return ""
+        # After any other error, Pod Security has not judged the pod by this level.
+        return host_access if error else ""
 
 
 def _try_pod(client: _client.Client, pod: KubernetesObject, namespace: str) -> tuple[str, list[str]]:

@@ -161,6 +161,11 @@ class AddonInstaller:
     def _pod_security(self) -> dict[str, str]:
         return self._variables.read_pod_security(self._wanted)
 
+    @functools.cached_property
+    def _defined_crds(self) -> list[str]:
+        identities = [*map(identify, self._wanted.definitions), *self._variables.list_network_and_cloud_objects()]
+        return [identity.name for identity in identities if identity.kind == _wanted.CRD_KIND]
+
     def _install_objects(self, addon: Addon, objects: list[Manifest]) -> bool:
         # Masters have always known the objects of CoreDNS under the second name.
         record = f"addon {addon.name}" if addon.is_recorded else "addons"
@@ -200,7 +205,8 @@ class AddonInstaller:
             "extend_timeout": not addon.timeout,
             "pod_security": self._pod_security,
             "reducible": self._variables.read_confirmed(),
-            "defined": [identify(item).name for item in self._wanted.definitions if item["kind"] == _wanted.CRD_KIND],
+            "defined": self._defined_crds,
+            "namespaces": [other.namespace for other in self._wanted.addons if other.namespace],
         }
         result = self._run_action("helm_release", arguments, addon=addon)
         return bool(result.get("changed"))

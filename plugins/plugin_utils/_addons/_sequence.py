@@ -49,8 +49,10 @@ class AddonSequence:
         if _wanted.OTHERS not in self._failures:
             with self._noting_failure(_wanted.OTHERS):
                 self._installer.apply_others()
+        # Any add-on that has failed may have the successors of these objects. Their records keep them for the next run.
+        is_complete = not self._failures
         for removal in plan.removals:
-            if not removal.is_early:
+            if is_complete and not removal.is_early:
                 self._remove(removal)
         if self._failures:
             raise _base.Refused("\n".join(self._failures.values()))
@@ -93,7 +95,7 @@ class AddonSequence:
             self._installer.install(addon, self._wanted.objects[addon.name], is_healthy=is_healthy)
 
     def _remove(self, removal: _plan.AddonRemoval) -> None:
-        """Remove what an add-on no longer has, unless its successors have failed, or something left needs it."""
+        """Remove what an add-on no longer has, unless its earlier removal has failed, or something left needs it."""
         if removal.name in self._failures:
             return
         for other in self._decision.plan.removals:

@@ -73,9 +73,9 @@ class ReleaseOperator:
         cluster.prepare_namespaces(rendering.objects)
         _prepare_revision(cluster, history)
         cluster.apply_definitions(manifest for _verb, manifest in definitions.to_apply)
-        if not rendering.postponed:
-            self._delete_leftovers(rendering, cluster, history)
+        self._delete_leftovers(rendering, cluster, history)
         labels = history.format_labels(wanted.content.digest, wanted.clear_text_label)
+        labels += f",{_history.CRDS_LABEL}={'skipped' if self.chart.skip_crds else _history.APPLIED}"
         arguments = [*wanted.build_command(history.action), f"--labels={labels}"]
         if history.action == "install":
             arguments += ["--replace", "--skip-crds", *self._build_apply_flags(None)]

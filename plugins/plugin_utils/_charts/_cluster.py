@@ -26,14 +26,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row im
 MANAGER = "quorate-charts"
 HELM_MANAGER = "helm"
 SHORT_LIVED_KINDS = ("Job", "Pod")
+SYSTEM_NAMESPACES = ("default", "kube-node-lease", "kube-public", "kube-system")
 
 
 class ReleaseClient:
     """Reads and changes the objects and the Helm Secrets of one release."""
 
-    def __init__(self, client: _client.Client, chart: Chart) -> None:
+    def __init__(self, client: _client.Client, chart: Chart, *, namespaces: Iterable[str] = ()) -> None:
         self.client = client
         self._chart = chart
+        self._named_namespaces = {chart.namespace, *namespaces}
 
     def read_history(self) -> ReleaseHistory:
         query = {"labelSelector": f"owner=helm,name={self._chart.release}"}
@@ -96,8 +98,11 @@ class ReleaseClient:
         is_own = _objects.has_annotations(live, _objects.build_owner_annotations(self._chart))
         return _objects.has_release(live) and not is_own
 
-    def would_change(self, manifest: KubernetesObject, live: KubernetesObject) -> bool:
+    def would_change(self, manifest: KubernetesObject) -> bool:
         """Return whether L(apply_definitions) would change an object."""
+        live = self.read(manifest)
+        if not live:
+            return True
         result = self.client.apply(self._require_path(manifest), manifest, manager=HELM_MANAGER, dry_run=True)
         return _manifests_plan.strip_server_fields(result) != _manifests_plan.strip_server_fields(live)
 
@@ -121,7 +126,9 @@ class ReleaseClient:
         self.client.merge(path, patch, manager=MANAGER)
 
     def is_namespace_free(self, name: str) -> bool:
-        """Return whether a namespace exists, and no release has it among its objects."""
+        """Return whether a namespace of the inventory exists, and belongs neither to a release nor to Kubernetes."""
+        if name not in self._named_namespaces or name in SYSTEM_NAMESPACES:
+            return False
         live = self.client.get(_client.NAMESPACES.path(name=name))
         return bool(live and not _objects.has_release(live))
 

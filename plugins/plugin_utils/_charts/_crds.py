@@ -13,6 +13,7 @@ import dataclasses
 from collections.abc import Collection, Iterable, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes, _manifests_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import KubernetesObject
@@ -23,14 +24,37 @@ class DefinitionPlan:
     """What a deployment does to definitions.
 
     Attributes:
-        to_apply: the objects of the directory crds that differ, each with its verb.
+        to_apply: the objects of the directory crds that may be applied, each with its verb.
         warnings: what stays as it is, or is reduced with a confirmation.
         refused: the losses that nobody has confirmed, by definition.
+        is_skippable: whether any of these is in the directory crds.
     """
 
     to_apply: list[tuple[str, KubernetesObject]] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
     refused: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    is_skippable: bool = False
+
+    def explain_refusal(self) -> str:
+        """Return the error for the refused losses; empty if there are none."""
+        if not self.refused:
+            return ""
+        message = _crd_changes.explain_refusal(self.refused)
+        if self.is_skippable:
+            message += " (or set 'skip_crds: true' in the entry, to keep the definitions of the cluster)"
+        return strip_unprintable(message)
+
+    def drop_unchanged(self, cluster: ReleaseClient) -> None:
+        self.to_apply = [(verb, manifest) for verb, manifest in self.to_apply if cluster.would_change(manifest)]
+
+    def keep_only_outdated(self, cluster: ReleaseClient, *, reducible: Collection[str]) -> None:
+        """Keep what adds a version or a field, and what is confirmed. Otherwise the cluster may have the newer copy."""
+        self.to_apply = [
+            (verb, manifest)
+            for verb, manifest in self.to_apply
+            if manifest["metadata"]["name"] in reducible
+            or _crd_changes.find_losses(manifest, cluster.read(manifest) or {})
+        ]
 
 
 def plan_definitions(
@@ -53,6 +77,7 @@ def plan_definitions(
             _plan_update(plan, manifest, live, cluster=cluster, reducible=reducible)
         else:
             plan.to_apply.append(("create", manifest))
+    plan.is_skippable = bool(plan.refused)
     for manifest in templates:
         if cluster and manifest["kind"] == _crd_changes.KIND and (live := cluster.read(manifest)):
             _note_losses(plan, manifest, _crd_changes.find_losses(live, manifest), reducible=reducible)
@@ -67,16 +92,20 @@ def _plan_update(
     cluster: ReleaseClient,
     reducible: Collection[str],
 ) -> None:
+    name = manifest["metadata"]["name"]
     subject = _objects.describe(manifest)
     losses = _crd_changes.find_losses(live, manifest)
     is_older = losses and not _crd_changes.find_losses(manifest, live)
     if cluster.belongs_to_other_release(live):
         plan.warnings.append(f"Its {subject} is skipped, because another release has it")
-    elif is_older and manifest["metadata"]["name"] not in reducible:
-        plan.warnings.append(f"Its {subject} is skipped, because it lacks {_crd_changes.format_losses(losses)}")
+    elif is_older and name not in reducible:
+        plan.warnings.append(
+            f"Its {subject} is skipped, because it lacks {_crd_changes.format_losses(losses)}. "
+            f"If the chart has dropped that on purpose, make a backup, and run again with -e addons_remove={name}"
+        )
     else:
         _note_losses(plan, manifest, losses, reducible=reducible)
-        if not plan.refused and cluster.would_change(manifest, live):
+        if name not in plan.refused:
             plan.to_apply.append(("update", manifest))
 
 

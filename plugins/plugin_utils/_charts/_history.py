@@ -28,6 +28,9 @@ UNINSTALLED = "uninstalled"
 CHART_LABEL = "quorate-chart"
 REVISION_LABEL = "quorate-revision"
 CLEAR_LABEL = "quorate-clear-values"
+CRDS_LABEL = "quorate-crds"
+"""It is C(applied) once a run has compared the directory crds of the revision with the cluster."""
+APPLIED = "applied"
 MAX_LABEL_LENGTH = 63
 FOREIGN_HELM_MINUTES = 15
 """For so long, a Helm that no run has started is taken to be still working."""

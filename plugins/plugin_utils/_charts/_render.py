@@ -89,11 +89,9 @@ def render(
     try:
         if cluster:
             try:
-                return _separate_hooks(_render_on_server(wanted, helm, history), history)
+                return _separate_hooks(_render_with_namespaces(wanted, helm, history, cluster=cluster), history)
             except HelmError as error:
-                namespace = _FOREIGN_NAMESPACE.search(str(error))
-                takes_namespace = bool(namespace and cluster.is_namespace_free(namespace[1]))
-                if not _may_be_resolved_by_run(error, replaces=replaces or takes_namespace):
+                if not _may_be_resolved_by_run(error, replaces=replaces):
                     raise
                 refusal = error
         manifest = _render_on_client(wanted, helm, cluster=cluster, kubernetes=kubernetes)
@@ -160,14 +158,27 @@ def _render_on_client(
     return helm.run(arguments, stdin=wanted.stdin)
 
 
-def _render_on_server(wanted: WantedRelease, helm: Helm, history: ReleaseHistory) -> str:
+def _render_with_namespaces(
+    wanted: WantedRelease, helm: Helm, history: ReleaseHistory, *, cluster: ReleaseClient
+) -> str:
+    """Render on the server, also if the templates have a Namespace that the run is going to hand to the release."""
+    try:
+        return _render_on_server(wanted, helm, history)
+    except HelmError as error:
+        namespace = _FOREIGN_NAMESPACE.search(str(error))
+        if not namespace or not cluster.is_namespace_free(namespace[1]):
+            raise
+    return _render_on_server(wanted, helm, history, "--take-ownership")
+
+
+def _render_on_server(wanted: WantedRelease, helm: Helm, history: ReleaseHistory, *flags: str) -> str:
     if history.action == "upgrade" and not history.interrupted:
-        arguments = [*wanted.build_command("upgrade"), "--dry-run=server", "--output=json"]
+        arguments = [*wanted.build_command("upgrade"), "--dry-run=server", "--output=json", *flags]
         release = json.loads(helm.run(arguments, stdin=wanted.stdin))
         hooks = release.get("hooks") or []
         manifests = [part.get("manifest", "").removesuffix("\n") for part in (release, *hooks)]
         return "\n---\n".join(manifests)
-    arguments = [*wanted.build_command("template"), "--dry-run=server"]
+    arguments = [*wanted.build_command("template"), "--dry-run=server", *flags]
     if history.action == "upgrade":
         arguments.append("--is-upgrade")
     return helm.run(arguments, stdin=wanted.stdin)

@@ -317,3 +317,77 @@ def test_job_with_a_ttl_runs_until_it_has_succeeded(site):
     assert site.apply({"once": {"objects": [job(ttlSecondsAfterFinished=0, backoffLimit=1)]}}, "--check")["changed"]
     site.apply({})
     assert site.objects("configmaps") == {}
+
+
+def test_job_that_no_run_waits_for_counts_only_once_it_has_succeeded(site):
+    objects = [job(ttlSecondsAfterFinished=0)]
+
+    def apply():
+        for manifest in objects:
+            manifest["metadata"]["namespace"] = site.namespace
+        result = site.cluster.run_module("manifests", objects=objects, jobs_once=True, wait=False)
+        assert not result.get("failed"), result
+        return result["changed"]
+
+    site.cluster.create(shop.thing("Namespace", site.namespace))
+    query = "?fieldSelector=status.phase%3DPending"
+    for phase, condition in (("Failed", "Failed"), ("Succeeded", "Complete")):
+        assert apply()
+        assert not apply()
+        harness.wait_for(lambda: site.objects("pods", query), description="a pod")
+        (name,) = site.objects("pods", query)
+        site.cluster.patch(f"/api/v1/namespaces/{site.namespace}/pods/{name}/status", {"status": {"phase": phase}})
+        site.cluster.kubectl("wait", "-n", site.namespace, f"--for=condition={condition}", "job/once")
+        assert apply() == (phase == "Failed")
+        site.cluster.kubectl("wait", "-n", site.namespace, "--for=delete", "job/once")
+    assert not apply()
+    objects.append(shop.thing("ConfigMap", "new"))
+    assert apply()
+    assert site.cluster.get("-n", site.namespace, "job/once")
+
+
+def test_old_objects_stay_until_their_successor_is_applied(site):
+    site.apply({"shop": note("old")})
+    sandboxed = agent("new")
+    sandboxed["spec"]["template"]["spec"]["runtimeClassName"] = "not-yet-there"
+    entries = {"shop": note("rest"), "successor": {"objects": [sandboxed], "wait": False}}
+    assert "hostPID" in site.apply(entries, fails=True)["msg"]
+    assert set(site.objects("configmaps")) == {"old", "rest"}
+    site.apply(entries | {"successor": note("new")})
+    assert set(site.objects("configmaps")) == {"new", "rest"}
+
+
+@pytest.mark.parametrize("fields", [("size", "colour", "weight"), ("size",)], ids=["skip_crds", "taken for older"])
+def test_skipped_definition_is_applied_to_the_unchanged_release(site, fields):
+    name = f"carts.{site.namespace}.example.com"
+    is_newer = len(fields) > 2
+
+    def read_fields():
+        (version,) = site.cluster.get("crd", name)["spec"]["versions"]
+        return set(version["schema"]["openAPIV3Schema"]["properties"]["spec"]["properties"])
+
+    site.cluster.create(site.definition("size", "colour"))
+    site.write("shop/crds/all.yaml", yaml.safe_dump(site.definition(*fields)))
+    site.run(row={"skip_crds": is_newer})
+    assert read_fields() == {"size", "colour"}
+    assert site.run(reducible=[] if is_newer else [name])["changed"]
+    assert read_fields() == set(fields)
+    assert site.statuses() == ["deployed"]
+
+
+def test_chart_that_only_the_server_can_render_is_checked_too(site):
+    site.cluster.create(shop.thing("Namespace", site.namespace))
+    site.write("shop/crds/all.yaml", yaml.safe_dump(site.definition("size")))
+    site.write("shop/templates/lookup.yaml", '# {{ (lookup "v1" "Namespace" "" "default").metadata.name }}')
+    objects = [shop.thing("Namespace", site.namespace), site.cart(size="a")]
+    assert "hostPID" in site.refusal({"objects": [*objects, agent("agent")]})
+    assert site.statuses() == []
+    site.run({"objects": objects})
+    assert site.read_cart() == {"size": "a"}
+
+
+def test_namespace_of_others_is_not_taken_over(site):
+    theirs = shop.thing("Namespace", f"{site.namespace}-theirs")
+    site.cluster.create(theirs)
+    assert f"{site.namespace}-theirs" in site.refusal({"objects": [theirs]})
+    assert "annotations" not in site.cluster.get("namespace", f"{site.namespace}-theirs")["metadata"]
