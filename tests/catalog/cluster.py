@@ -127,7 +127,8 @@ class Simulator:
 
     def _run_pod(self, path: str, pod: Object) -> None:
         if pod["metadata"].get("deletionTimestamp"):
-            self._send("DELETE", path, {"gracePeriodSeconds": 0})
+            # A StatefulSet may already have a new pod with this name.
+            self._send("DELETE", path, {"gracePeriodSeconds": 0, "preconditions": {"uid": pod["metadata"]["uid"]}})
         elif not pod["spec"].get("nodeName"):
             binding = {"metadata": {"name": pod["metadata"]["name"]}, "target": {"kind": "Node", "name": NODE}}
             self._send("POST", f"{path}/binding", binding)
