@@ -14,6 +14,7 @@ from collections.abc import Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
     KubernetesObject,
@@ -30,6 +31,7 @@ CRD_KIND = "customresourcedefinition"
 
 MAX_BACKENDS = 40
 CONNECT_SECONDS = 3.0
+NO_SERVICE = "does not exist"
 
 REJECTED_BY_GO_TOO = (7, 9, 10, 19, 20, 21, 62, 64)
 """Codes of OpenSSL for a wrong signature, time, issuer or name.
@@ -113,11 +115,28 @@ def probe_webhooks(context: ProbeContext) -> Iterator[Symptom]:
         problem = problems.get(backend)
         if problem is None:
             continue
+        # An uninstall keeps the CRDs of an operator. Without objects, they need no conversion.
+        if template.kind == CRD_KIND and problem.cause == NO_SERVICE and _has_no_objects(context, template.name):
+            continue
         is_serious = template.is_serious and problem.is_certain
         symptom = dataclasses.replace(template, cause=f"{backend} {problem.cause}", is_serious=is_serious)
         if problem.in_service:
             symptom = dataclasses.replace(symptom, kind="service", namespace=backend.namespace, name=backend.name)
         yield symptom
+
+
+def _has_no_objects(context: ProbeContext, name: str) -> bool:
+    spec = next((crd["spec"] for crd in context.list_objects(_reader.CRDS) if crd["metadata"]["name"] == name), None)
+    if not spec:
+        return False
+    stored = next(version["name"] for version in spec["versions"] if version.get("storage"))
+    path = _client.ApiPath("apis", spec["group"], stored, spec["names"]["plural"])
+    try:
+        with context.reader.connect(headers=_reader.METADATA_ONLY) as client:
+            return not client.request("GET", path, query={"limit": "1"}).get("items")
+    except _client.KubernetesError:
+        # The list fails if objects are stored in another version.
+        return False
 
 
 def _find_ready_services(context: ProbeContext, backends: Collection[WebhookBackend]) -> Optional[set[tuple[str, str]]]:
@@ -156,7 +175,7 @@ def _check_backend(
         return check_connection(backend, address=backend.name, name=backend.name)
     service = context.get(_reader.SERVICES, name=backend.name, namespace=backend.namespace)
     if service is None:
-        return BackendProblem("does not exist")
+        return BackendProblem(NO_SERVICE)
     spec = service["spec"]
     name = f"{backend.name}.{backend.namespace}.svc"
     if spec.get("type") == "ExternalName":

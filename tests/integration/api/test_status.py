@@ -411,6 +411,10 @@ def test_webhook_for_conversion(status, versions):
     }
     path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
     status.create(path, {"metadata": {"name": f"{plural}.example.com"}, "spec": spec})
+    things = f"/apis/example.com/v1/{plural}"
+    harness.wait_for(lambda: status.cluster.api.request(things).status == 200, description="the new kind")
+    assert status("webhooks") == [], "an operator that was uninstalled leaves such a definition"
+    status.create(things, {"apiVersion": "example.com/v1", "kind": plural.capitalize(), "metadata": {"name": "one"}})
     expected = (
         "broken: the webhook things2.example.com (conversion) cannot be called: the Service default/gate does not exist"
     )
