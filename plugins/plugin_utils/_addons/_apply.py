@@ -175,7 +175,8 @@ class AddonInstaller:
         )
         if changed and addon.manifests:
             self._changed_objects[record] = objects
-        return changed
+        # It may have changed in an earlier turn, before the CNI.
+        return changed or record in self._changed_objects
 
     def _install_chart(self, addon: Addon) -> bool:
         changed = self._run_helm_release(addon, state="present")

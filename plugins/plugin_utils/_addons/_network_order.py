@@ -30,16 +30,23 @@ def put_network_first(
             first.update(addon.needs)
 
     early, late = [], []
+    pending = set(network)
     for addon in addons:
         if addon.name in network:
             early.append(addon)
-        elif addon.name == DNS:
-            # DNS needs the CNI, but parts of a CNI need DNS, such as Hubble Relay. So its second turn only waits.
+            pending.remove(addon.name)
+        elif addon.name in first and addon.name != DNS:
+            early.append(dataclasses.replace(addon, wait=addon.wait and has_network))
+        elif pending and _may_serve_network(addon):
+            # Its pods need the CNI, so only its second turn waits.
             early.append(dataclasses.replace(addon, wait=False))
             if not check_mode:
                 late.append(addon)
-        elif addon.name in first:
-            early.append(dataclasses.replace(addon, wait=addon.wait and has_network))
         else:
             late.append(addon)
-    return early + [dataclasses.replace(addon, needs=(*addon.needs, *network)) for addon in late]
+    return early + late
+
+
+def _may_serve_network(addon: Addon) -> bool:
+    """Return whether the CNI may need an add-on without saying so: DNS for Hubble Relay, or a Secret with its keys."""
+    return addon.name == DNS or (bool(addon.manifests) and not addon.needs)

@@ -47,7 +47,7 @@ def test_cni_comes_before_each_wait(cluster):
         },
     }
     assert list_steps(cluster.playbook("site").ok()) == [
-        *("(cloud)", "(addons)", "addon cni", "addons", "addon shop"),
+        *("(cloud)", "(addons)", "(addon shop)", "addon cni", "addons", "addon shop"),
         *("cloud", "initialized", "nodes"),
     ]
 

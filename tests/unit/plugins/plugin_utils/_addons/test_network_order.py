@@ -17,6 +17,10 @@ ADDONS = [
 ]
 
 
+def describe(ordered):
+    return " ".join(addon.name if addon.wait else f"({addon.name})" for addon in ordered)
+
+
 @pytest.mark.parametrize(
     ("has_network", "check_mode", "expected"),
     [
@@ -27,9 +31,17 @@ ADDONS = [
 )
 def test_order_with_parentheses_for_no_wait(has_network, check_mode, expected):
     ordered = put_network_first(ADDONS, network=["cni"], has_network=has_network, check_mode=check_mode)
-    assert " ".join(addon.name if addon.wait else f"({addon.name})" for addon in ordered) == expected
+    assert describe(ordered) == expected
 
 
-def test_later_add_ons_need_the_cni():
-    ordered = put_network_first(ADDONS, network=["cni"], has_network=True, check_mode=False)
-    assert [addon.name for addon in ordered if "cni" in addon.needs] == ["coredns", "storage", "shop"]
+def test_earlier_manifests_stay_before_the_cni_unless_they_need_something():
+    files = {"files": ["a.yml"]}
+    addons = [
+        Addon("storage"),
+        Addon("keys", manifests=files),
+        Addon("shop", manifests=files, needs=("storage",)),
+        Addon("cni"),
+        Addon("policies", manifests=files),
+    ]
+    ordered = put_network_first(addons, network=["cni"], has_network=False, check_mode=False)
+    assert describe(ordered) == "(keys) cni storage keys shop policies"
