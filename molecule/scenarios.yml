@@ -106,6 +106,10 @@ manual:
 ordinary:
   tier: release
 
+cilium:
+  tier: release
+  binaries: [previous_kubernetes, cilium]
+
 own_network:
   tier: release
   binaries: [previous_kubernetes]

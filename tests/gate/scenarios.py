@@ -24,6 +24,7 @@ BINARIES = {
     "addons": "lab binaries --addons",
     "all_kubernetes": f"lab binaries --kubernetes {' '.join(versions.whole_range())}",
     "arm64": f"lab binaries --architecture arm64 --only {ARM64_PACKAGES}",
+    "cilium": "lab.cilium",
     "manual_tools": "tests.manual.tools",
     "old_runc": f"lab binaries --only runc --runc {OLD_RUNC}",
     "previous_kubernetes": f"lab binaries --kubernetes {versions.PREVIOUS['kubernetes']}",
