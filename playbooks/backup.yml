@@ -6,7 +6,7 @@
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd, __cluster_purpose: upkeep, __cluster_saves_keys: true}
 
-- name: Save an etcd snapshot, and the keys that open it
+- name: Save an etcd snapshot, and the keys that decrypt it
   import_playbook: stages/backup.yml
 
 - name: Release the run lock

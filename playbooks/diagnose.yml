@@ -83,7 +83,7 @@
   vars:
     __cluster_phase: preview
   tasks:
-    - name: Check the CAs, and compare the workers that are alike
+    - name: Check the CAs, and compare workers with the same settings
       ansible.builtin.import_role:
         name: quorate.kubernetes.diagnose
         tasks_from: survey
@@ -120,9 +120,9 @@
       ignore_errors: true
       register: __diagnose_changes
 
-    - name: Compare what belongs to the cluster, or go on without it
+    - name: Compare the cluster-wide objects, or go on without them
       block:
-        - name: Compare what belongs to the cluster
+        - name: Compare the cluster-wide objects
           ansible.builtin.import_tasks: tasks/steps.yml
           vars: {__cluster_stages: [preview_cluster]}
       rescue: *leave_out

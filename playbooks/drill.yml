@@ -29,7 +29,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Say what was proved
+    - name: Report the result of the drill
       ansible.builtin.import_role:
         name: quorate.kubernetes.drill
         tasks_from: report

@@ -76,7 +76,7 @@
         name: quorate.kubernetes.heal
         tasks_from: observe
 
-    - name: Decide what follows from the observations
+    - name: Plan the run from the state of the hosts
       quorate.kubernetes.run_plan:
         part: survey
       # One plan for all hosts.
@@ -165,7 +165,7 @@
       # They belong to the cluster.
       run_once: true
 
-- name: Send the record to the backup storage, but heal also if that is down
+- name: Send the record to the backup storage, if it is reachable
   hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') if lookup('quorate.kubernetes.plan', 'cluster.with_remote') else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -205,7 +205,7 @@
         name: quorate.kubernetes.etcd
         tasks_from: snapshot_timer
 
-- name: Replace them in the etcd for Events too
+- name: Replace the dead members of the etcd for Events
   hosts: "{{ lookup('quorate.kubernetes.plan', 'replacement.join_events') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -221,7 +221,7 @@
 - name: Let members with damaged data join again
   import_playbook: stages/rejoin.yml
 
-- name: Record that they have joined
+- name: Record that the members have joined
   hosts: "{{ lookup('quorate.kubernetes.plan', 'rejoin.hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -29,7 +29,7 @@
       # From the summary that Ansible prints for each host.
       changed_when: heal_run.stdout is search('changed=[1-9]')
 
-    - name: Show its output
+    - name: Show the output of heal
       ansible.builtin.debug:
         msg: "{{ heal_run.stdout_lines }}"
 

@@ -14,7 +14,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Decide from the observations
+    - name: Decide from the state of the members
       quorate.kubernetes.run_plan:
         part: rejoin
         members: "{{ etcd_corrupt_member }}"

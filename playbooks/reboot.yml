@@ -40,7 +40,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Report it
+    - name: Report that no host has to reboot
       ansible.builtin.import_role:
         name: quorate.kubernetes.reboot
         tasks_from: report_none

@@ -97,13 +97,13 @@
       run_once: true
 
 # First, because the steps below take time and can fail.
-- name: Refuse compromised hosts
+- name: Ban compromised hosts
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Record them, so that later runs refuse them too
+    - name: Record the bans for later runs
       ansible.builtin.import_role:
         name: quorate.kubernetes.remove
         tasks_from: record
@@ -116,13 +116,13 @@
       # They belong to the cluster.
       run_once: true
 
-    - name: Configure the API servers to refuse them
+    - name: Add the bans to the API servers
       ansible.builtin.import_role:
         name: quorate.kubernetes.masters
         tasks_from: authorization
       when: remove_compromised | bool
 
-    - name: Delete their objects in the API
+    - name: Delete the API objects of the banned hosts
       ansible.builtin.import_role:
         name: quorate.kubernetes.remove
         tasks_from: expel
@@ -130,13 +130,13 @@
       # Any master can do it.
       run_once: true
 
-- name: Refuse compromised hosts in etcd
+- name: Ban compromised hosts from etcd
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Delete their users
+    - name: Delete the etcd users of the banned hosts
       ansible.builtin.import_role:
         name: quorate.kubernetes.remove
         tasks_from: etcd_users
@@ -150,7 +150,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Ask its members
+    - name: Query the members of the etcd for Events
       ansible.builtin.import_role:
         name: quorate.kubernetes.remove
         tasks_from: check_events
@@ -252,7 +252,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Have their agents reset them
+    - name: Have the agents reset their machines
       ansible.builtin.include_role:
         name: quorate.kubernetes.pools
         tasks_from: leave
@@ -282,7 +282,7 @@
         name: quorate.kubernetes.cluster
         tasks_from: observe
 
-- name: Finish the cluster, and free the names and addresses of the hosts for pools
+- name: Apply pools, labels and add-ons without the removed hosts
   import_playbook: stages/finish.yml
   vars: {__pools_hosts_have_left: true}
 

@@ -153,16 +153,16 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Wait until each follows the restored API, or is NotReady
+    - name: Wait until each Node reports to the restored API, or is NotReady
       ansible.builtin.import_role:
         name: quorate.kubernetes.restore
         tasks_from: await_nodes
 
-- name: Finish the cluster
+- name: Apply pools, labels and add-ons
   import_playbook: stages/finish.yml
   when: not ansible_check_mode  # it needs the restored state
 
-- name: Wait until DNS follows the restored API
+- name: Wait until DNS is in sync with the restored API
   hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.masters')[:1] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -184,7 +184,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Ask them again
+    - name: Check the keys against the masters again
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster
         tasks_from: witness

@@ -34,7 +34,7 @@
   import_playbook: stages/control_plane.yml
 - name: Change the nodes
   import_playbook: stages/nodes.yml
-- name: Finish the cluster
+- name: Apply pools, labels and add-ons
   import_playbook: stages/finish.yml
 
 - name: Check that the run has done its plan

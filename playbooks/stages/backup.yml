@@ -56,11 +56,11 @@
         tasks_from: send_snapshot
       when: cluster_topology.remote | length > 0 and not __pki_backup.problem
 
-    - name: Tell status and the alerts about the backup
+    - name: Record the backup for status and the alerts
       quorate.kubernetes.cluster_records:
         backup: "{{ __pki_backup.backup }}"
 
-    - name: Fail if the snapshot is without its keys
+    - name: Fail if the backup lacks keys
       ansible.builtin.fail:
         msg: "{{ __pki_backup.problem }}"
       when: __pki_backup.problem | length > 0

@@ -24,7 +24,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Check the inventory again, and ask the spares too that have become members
+    - name: Check the inventory again, including spares that have become members
       ansible.builtin.include_role:
         name: quorate.kubernetes.cluster
         tasks_from: lock

@@ -23,7 +23,7 @@
       # They are files of the control node.
       run_once: true
 
-    - name: Compare the workers that are alike
+    - name: Compare workers with the same settings
       quorate.kubernetes.run_plan:
         part: preview_survey
       # One plan for all hosts.

@@ -1,5 +1,5 @@
 ---
-- name: Ask the cluster, if versions change
+- name: Read the cluster state, if versions change
   hosts: "{{ lookup('quorate.kubernetes.steps', 'cluster_state', want='hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -16,14 +16,14 @@
             name: quorate.kubernetes.cluster
             tasks_from: leave_out
 
-    - name: Decide what follows from the observations
+    - name: Plan the run from the state of the hosts
       quorate.kubernetes.run_plan:
         part: survey
         identify: true
       # One plan for all hosts.
       run_once: true
 
-- name: Use the addresses that were found on hosts, and what the kernels of a new cluster can do
+- name: Use the detected addresses and kernel features
   hosts: "{{ ['localhost', 'all'] if lookup('quorate.kubernetes.plan', 'survey.changes_topology') else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -38,7 +38,7 @@
         __cluster_abilities: "{{ lookup('quorate.kubernetes.plan', 'survey.abilities') }}"
         __cluster_run: "{{ cluster_topology.run }}"
 
-    - name: Decide again what follows from the observations
+    - name: Plan the run again with these addresses
       quorate.kubernetes.run_plan:
         part: survey
       # One plan for all hosts.

@@ -10,7 +10,7 @@
         name: quorate.kubernetes.pki
         tasks_from: authorities
 
-    - name: Compare the workers that are alike
+    - name: Compare workers with the same settings
       quorate.kubernetes.run_plan:
         part: unchanged
       # One plan for all hosts.
@@ -27,7 +27,7 @@
       quorate.kubernetes.compare_host:
       register: __cluster_comparison
 
-    - name: Leave the hosts without changes alone
+    - name: Skip the hosts without changes
       quorate.kubernetes.run_plan:
         part: differing
       # One plan for all hosts.

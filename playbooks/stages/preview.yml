@@ -21,6 +21,6 @@
       # One plan for all hosts.
       run_once: true
 
-    - name: Compare what belongs to the cluster
+    - name: Compare the cluster-wide objects
       ansible.builtin.import_tasks: ../tasks/steps.yml
       vars: {__cluster_stages: [preview_cluster], __cluster_mode: own}

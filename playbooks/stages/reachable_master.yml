@@ -5,7 +5,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Put it into the plan
+    - name: Add the master to the plan
       quorate.kubernetes.run_plan:
         part: survey
       # One plan for all hosts.

@@ -33,7 +33,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Compare what they send with their files
+    - name: Compare the served certificates with their files
       ansible.builtin.import_role:
         name: quorate.kubernetes.pki
         tasks_from: served_certificates
@@ -106,7 +106,7 @@
   import_playbook: observe_hosts.yml
   when: rotate_until | default('drop') == 'drop'
 
-- name: No longer accept the old CAs and keys
+- name: Stop accepting the old CAs and keys
   import_playbook: rotation_stage.yml
   vars:
     __rotate_stage: drop

@@ -24,7 +24,7 @@
 - name: Change the nodes
   import_playbook: nodes.yml
 
-- name: Finish the cluster
+- name: Apply pools, labels and add-ons
   import_playbook: finish.yml
 
 - name: Check that the stage has done its plan

@@ -11,7 +11,7 @@
         name: quorate.kubernetes.cluster
         tasks_from: check
 
-    - name: Check the secrets, the backup storage and the way to the masters
+    - name: Check the secrets, the backup storage and the connection to the masters
       ansible.builtin.import_role:
         name: quorate.kubernetes.pki
         tasks_from: timer_needs

@@ -16,11 +16,11 @@
       ansible.builtin.import_tasks: ../tasks/steps.yml
       vars: {__cluster_stages: [verify], __cluster_mode: own}
 
-    - name: Find out what is left
+    - name: Find unfinished steps
       ansible.builtin.import_tasks: ../tasks/steps.yml
       vars: {__cluster_stages: [verify_steps], __cluster_mode: own}
 
-    - name: Hold each planned step against what the hosts report
+    - name: Check that the hosts have completed each planned step
       quorate.kubernetes.run_check:
         required: "{{ __verify_needs_plan }}"
       # One report for all hosts.

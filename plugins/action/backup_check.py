@@ -25,7 +25,7 @@ NOT_CONFIRMED = (
 )
 INCOMPLETE = (
     "Only the snapshot was saved, because {pki_directory} lacks {missing}. "
-    "Older archives were kept, and no snapshot was sent. Bring that back from an archive. "
+    "Older archives were kept, and no snapshot was sent. Restore that from an archive. "
     "If the key of a CA is lost, replace the CA with the playbook rotate_ca."
 )
 NOT_FETCHED = (

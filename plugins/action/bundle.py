@@ -134,7 +134,7 @@ class ActionModule(_base.LocalAction):
             f"It is for hosts with {host_architectures}, and a control node with Python {python} on {architecture}.",
             _packages.summarize(files),
             *charts.report(),
-            "Take it along with the inventory, whose checksum file now has its binaries. "
+            "Copy it together with the inventory, whose checksum file now has its binaries. "
             "Check both with the playbook check_bundle.",
         ]
         return _build_result(plan, report=report)

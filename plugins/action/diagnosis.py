@@ -30,7 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _plan_markdown
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _plan_markdown, _run_report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _plan_file, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
 
@@ -175,7 +175,7 @@ class DiagnosisRun:
         failed = _run_plan.build_view(self._task_vars)["run"]["failed"]
         for host in failed:
             result = self._read_variables(host).get("ansible_failed_result") or {}
-            archive.add_gap("plan", _get_failure_message(result), [host])
+            archive.add_gap("plan", _get_failure_message(_run_report.find_failed_item(result)), [host])
         compared = set(self._plan.diagnosis.compare).difference(failed)
         if "preview_changes" in self._plan.decided:
             not_compared = set(self._plan.cluster.hosts).difference(compared)

@@ -172,7 +172,7 @@ class ActionModule(_base.LocalAction):
         kept = [replacement for replacement in record if replacement.member not in recovered]
         if cancelled and not self._task.check_mode:
             store.write_record(kept)
-        result["plan"] = [f"take from the record: {replacement}" for replacement in cancelled]
+        result["plan"] = [f"remove from the record: {replacement}" for replacement in cancelled]
         return result
 
     def _note_machine(self, store: HealingStore, arguments: Mapping[str, Any]) -> dict[str, Any]:

@@ -42,16 +42,16 @@ class ActionModule(_host_action.HostAction):
 
         is_save = arguments.get("state", "present") == "present"
         if is_save and result.get("changed") and not result.get("failed"):
-            self._note_snapshot(arguments, result)
+            self._note_snapshot(str(arguments["path"]), directory=directory)
         return result
 
-    def _note_snapshot(self, arguments: dict[str, Any], result: dict[str, Any]) -> None:
-        """Write into the journal of the run where the new snapshot is."""
-        local_copy = result.get("fetched") or {}
-        location = local_copy.get("path")
-        if not location:
+    def _note_snapshot(self, path: str, *, directory: str) -> None:
+        """Write into the journal of the run where the new snapshot is, or would be in check mode."""
+        if directory:
+            location = os.path.join(directory, os.path.basename(path))
+        else:
             host = self._task.delegate_to or self.notes.task.host
-            location = f"{arguments['path']} on {host}"
+            location = f"on {host} only, as {path}"
         self.notes.add(kind="snapshot", name=location, action="save", host=_journal.CONTROL_NODE)
 
     def _fetch(

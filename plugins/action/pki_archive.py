@@ -38,7 +38,7 @@ NO_PASSPHRASE = (
 )
 INCOMPLETE = (
     "{path} is not a usable backup, because pki lacks {missing}. No archive was deleted. "
-    "Bring the files back, and run the playbook backup."
+    "Restore the files, and run the playbook backup."
 )
 NOT_OPENED = (
     "{folder} has old archives that this passphrase does not open: {names}. "

@@ -24,7 +24,7 @@ NEW_PLAN = "Make a new plan with --check and cluster_plan_json, and review it."
 INCOMPLETE_PREVIEW = "No plan was written, because a run would make changes that its preview does not show:"
 AFTER_INCOMPLETE_PREVIEW = (
     "If the cluster has changed during this check, run the check again. "
-    "If a hook sets variables, set them in the inventory. Otherwise the stage preview lacks these tasks: report that."
+    "If a hook sets variables, set them in the inventory. Otherwise report this as a bug of the collection."
 )
 
 
@@ -121,9 +121,7 @@ class Pipeline:
     def _list_planned_changes(self) -> list[_journal.Change]:
         plan = _run_plan.load()
         if "preview_changes" not in plan.decided:
-            raise _base.Refused(
-                "The run has no plan, because the stage preview has not come to its end. Correct the errors above."
-            )
+            raise _base.Refused("The run has no plan, because the preview did not finish. Correct the errors above.")
         return _plan_file.list_previewed_changes(plan)
 
     def _build_document(self, changes: Sequence[_journal.Change]) -> _plan_file.Document:

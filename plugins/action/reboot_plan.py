@@ -69,7 +69,7 @@ def _list_reasons(state: Reboot, arguments: Mapping[str, Any], *, resumes: bool)
     if arguments["upgrade"]:
         reasons.append("packages will be upgraded")
     if state["planned"]:
-        reasons.append("an interrupted run has left it")
+        reasons.append("an interrupted run has not finished its reboot")
     if arguments["all"] and not resumes:
         reasons.append("reboot_all is set")
     return reasons

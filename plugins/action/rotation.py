@@ -207,8 +207,8 @@ def _explain_outdated_hosts(stage: str, names: Iterable[str], behind: Mapping[st
     for host, problems in behind.items():
         hosts_by_problem.setdefault("; ".join(problems), []).append(host)
     heading = (
-        f"The rotation of {', '.join(names)} stops before the stage {stage}, because hosts do not run with the "
-        "stage before it:"
+        f"The rotation of {', '.join(names)} stops before the stage {stage}, because hosts have not applied the "
+        "previous stage:"
     )
     details = [f"{show_hosts(hosts)}: {problem}" for problem, hosts in hosts_by_problem.items()]
     advice = (

@@ -17,10 +17,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _ga
 
 NOTED = "next_steps"
 
-UNAPPROVED = "The run has come to its end, but has made changes that the approved plan does not have:"
+UNAPPROVED = "The run has finished, but has made changes that the approved plan does not have:"
 AFTER_UNAPPROVED = (
     "They were not undone. Review them. If neither the cluster nor a variable has changed during the run, "
-    "the stage preview lacks these tasks: report that."
+    "report this as a bug of the collection."
 )
 
 

@@ -24,10 +24,13 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "unit_template": {"type": "str", "default": "pool-agent.service.j2"},
 }
 
-NO_POOLS = "The inventory has no pools. Describe them in cluster_pools, and run site. See docs/pools.md."
+NO_POOLS = (
+    "The inventory has no pools. Set cluster_pools, such as {web: {network: 10.0.1.0/24, maximum: 10}}, "
+    "and run site. See docs/pools.md."
+)
 NO_ENDPOINT = (
     "The user data has the addresses of the masters, and works as long as one of them stays. "
-    "Set cluster_api_endpoint to outlive them."
+    "To be able to replace all masters, set cluster_api_endpoint."
 )
 
 

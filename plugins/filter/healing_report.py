@@ -79,7 +79,7 @@ def healing_report(
     check_mode: bool,
 ) -> list[str]:
     """Return the closing lines of the playbook heal. The input has the spare of each replaced member."""
-    outcome = "etcd would be healed so" if check_mode else "etcd is healed"
+    outcome = "etcd would be healed as follows" if check_mode else "etcd is healed"
     replacements = ", ".join(f"{spare} has taken the place of {member}" for member, spare in _input.items())
     summary = (
         f"{outcome}: {replacements}. {directory}/{_replacement.FILE} records it, and every playbook reads that file. "

@@ -181,6 +181,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
+OPERATIONS = {"learner": "Adding", "present": "Promoting", "absent": "Removing", "cleared": "Clearing"}
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
     "assume_healthy": {"type": "list", "elements": "str", "default": []},
@@ -483,7 +484,7 @@ def main() -> None:
         _model.EtcdError,
         _member_plan.MemberChangeRefused,
         _host.HostError,
-        prefix=f"Making {module.params['name']} {module.params['state']} in etcd failed",
+        prefix=f"{OPERATIONS[module.params['state']]} the etcd member {module.params['name']} failed",
     ):
         previews_join = module.check_mode and module.params["state"] in ("learner", "present")
         if previews_join and (not os.path.exists(module.params["certificate"]) or member.needs_earlier_tasks()):

@@ -231,7 +231,7 @@ class EtcdQuorum:
         try:
             cluster = self._client.read_cluster()
         except _model.EtcdError as error:
-            return {"allowed": False, "explanation": f"{action} of {name} is not allowed: {error}"}
+            return {"allowed": False, "explanation": f"The quorum check for {name} failed: {error}"}
         self._cluster = cluster
 
         decision = self._decide(_member_plan.assume_healthy(cluster, self._assumed_healthy))
@@ -292,7 +292,7 @@ def main() -> None:
     with module.failing_on(
         _model.EtcdError,
         _host.HostError,
-        prefix=f"Asking etcd whether {module.params['action']} of {module.params['name']} is allowed failed",
+        prefix=f"The quorum check for {module.params['name']} failed",
     ):
         result = guard.wait_until_allowed()
         if module.params["required"] and not result["allowed"]:

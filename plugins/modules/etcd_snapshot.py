@@ -168,6 +168,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model, _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
+OUTCOMES = {"present": "saved", "verified": "verified", "restored": "restored"}
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
     "data_directory": {"type": "path"},
@@ -292,7 +293,7 @@ class EtcdSnapshot:
         free = _files.get_free_bytes(directory)
         if free < size:
             raise _snapshot_plan.SnapshotError(
-                f"it is saved, but {directory} has {free >> 20} MiB left for the copy that is sent to the control "
+                f"{directory} has {free >> 20} MiB left for the copy that is sent to the control "
                 f"node, which needs {size >> 20} MiB. Make room, or set ansible_remote_tmp to a directory with more."
             )
         owner = os.stat(directory)
@@ -447,7 +448,7 @@ def main() -> None:
         _snapshot_plan.SnapshotError,
         _host.HostError,
         OSError,
-        prefix=f"The snapshot {snapshot.path} cannot be {module.params['state']}",
+        prefix=f"The snapshot {snapshot.path} cannot be {OUTCOMES[module.params['state']]}",
     ):
         changed, description = run(module, snapshot)
         if module.params["readable_copy"]:

@@ -171,7 +171,7 @@ class ExpelledNodes:
                 break
             if status == 200:
                 accepted.append(user)
-        return f"the API server of {server} still lets in {', '.join(accepted)}" if accepted else ""
+        return f"the API server of {server} still accepts {', '.join(accepted)}" if accepted else ""
 
     def _request_status(self, server: str, context: Any) -> int:
         """Return the HTTP status that an API server gives to a user, or 0 if it does not answer."""

@@ -150,7 +150,7 @@ class PoolNodes:
                 self._patch(name, _release_plan.WITHDRAWAL_PATCH)
             time_limit = "" if is_over else f" within {self._options['wait_timeout']} s"
             message = (
-                f"Nodes of pools have not followed{time_limit}, so no others are changed: {'. '.join(lines)}. "
+                f"Nodes of pools have not finished{time_limit}, so no others are changed: {'. '.join(lines)}. "
                 "On the machine, 'journalctl --unit=pool-agent' says more. "
                 "Correct the cause and run again, or replace the machine."
             )

@@ -214,11 +214,11 @@ def main() -> None:
         dns = RestoredDns(_client.build_module_client(module.params), module.params)
         waiting = [] if module.check_mode else dns.wait(seconds)
     except _client.KubernetesError as error:
-        module.fail_json(msg=f"The run cannot show that DNS follows the API: {error}. {REMEDY}")
+        module.fail_json(msg=f"The run cannot verify that DNS is in sync with the API: {error}. {REMEDY}")
     result = {"changed": bool(dns.changes), "diff": _diff.format_plan(dns.changes), "waiting": waiting}
     if waiting and is_last_wait:
         module.fail_json(
-            msg=f"DNS does not follow the API after {module.params['wait_timeout']} s: {'; '.join(waiting)}. {REMEDY}",
+            msg=f"DNS lags behind the API after {module.params['wait_timeout']} s: {'; '.join(waiting)}. {REMEDY}",
             **result,
         )
     if dns.unreachable and not waiting:

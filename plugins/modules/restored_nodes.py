@@ -152,7 +152,7 @@ def main() -> None:
         seconds, is_last_wait = _client.read_wait_part(module.params)
         pending = [] if module.check_mode else nodes.wait(seconds)
         if pending:
-            problem = f"{show_hosts(pending)}: Ready in the snapshot, but not known to follow the API"
+            problem = f"{show_hosts(pending)}: Ready in the snapshot, but not known to report to the restored API"
             waiting.append(problem)
             if is_last_wait:
                 module.fail_json(

@@ -42,7 +42,7 @@ outdated:
   description: Ports whose component does not use the certificate in its file, each with the reason. Empty if all do.
   returned: always
   type: dict
-  sample: {"127.0.0.1:6443": "it sends another certificate than /etc/kubernetes/kube-apiserver/serving.crt"}
+  sample: {"127.0.0.1:6443": "the certificate that it serves differs from /etc/kubernetes/kube-apiserver/serving.crt"}
 """
 
 import socket
@@ -73,7 +73,7 @@ def check_port(port: str, path: str) -> str:
             served = tls.getpeercert(binary_form=True)
     except OSError as error:
         return f"it does not answer: {error}"
-    return "" if served == installed else f"it sends another certificate than {path}"
+    return "" if served == installed else f"the certificate that it serves differs from {path}"
 
 
 def find_outdated_ports(ports: Mapping[str, str]) -> dict[str, str]:

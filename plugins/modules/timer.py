@@ -165,9 +165,8 @@ def main() -> None:
         argument_spec=ARGUMENT_SPEC, supports_check_mode=True, required_if=[("state", "started", ["service", "timer"])]
     )
     timer = Timer(module.params)
-    with module.failing_on(
-        _host.HostError, OSError, prefix=f"Making the timer {module.params['name']} {module.params['state']} failed"
-    ):
+    operation = "Removing" if module.params["state"] == "absent" else "Installing"
+    with module.failing_on(_host.HostError, OSError, prefix=f"{operation} the timer {module.params['name']} failed"):
         steps = timer.plan()
         if not module.check_mode:
             timer.apply(steps)

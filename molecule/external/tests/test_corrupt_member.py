@@ -68,7 +68,7 @@ def test_corrupt_member_is_backed_up_and_joins_again(
         refused = run_playbook(
             "maintain_etcd", f"--extra-vars=etcd_corrupt_member={remaining[0]}", f"--limit={limit}", inventory=inventory
         )
-        assert "of which etcd has no alarm CORRUPT" in refused.flat_output, refused.last_lines
+        assert "etcd has no alarm CORRUPT" in refused.flat_output, refused.last_lines
     assert etcd.member_roles(etcdctl, HEALTHY_MEMBER) == etcd.all_voters(group_hosts("etcd"))
 
     assert_ok(run_playbook("maintain_etcd", f"--extra-vars=etcd_corrupt_member={corrupt_member}", inventory=inventory))

@@ -131,7 +131,7 @@ def test_check_mode_works_without_quorum_and_on_empty_hosts(
             inventory=inventory,
         )
     )
-    assert "The snapshot would be in its place here" in run.flat_output
+    assert "a real run has restored the snapshot" in run.flat_output
     assert read_start_times(hosts) == before
     assert run_command(hosts["e1"], "ls /var/lib/etcd").split() == ["member"]
     assert run_command(hosts["e2"], "ls -d /var/lib/etcd /var/lib/quorate 2>/dev/null || true") == ""

@@ -68,7 +68,7 @@ def test_check_mode_shows_the_replacement(inventory: Path, etcdctl: Callable[...
     run_lab_command("kill", "e2")
     output = assert_ok(run_playbook("heal", "--check", "--diff", inventory=inventory)).flat_output
     assert "record: e2 replaced by e4" in output
-    assert "etcd would be healed so: e4 has taken the place of e2" in output
+    assert "etcd would be healed as follows: e4 has taken the place of e2" in output
     assert member_roles(etcdctl, "e1") == all_voters(["e1", "e2", "e3"])
     assert not (inventory / "etcd_replaced.txt").exists()
 
@@ -288,7 +288,7 @@ def test_rulebook_cancels_and_starts_replacements(
     assert_ok(run_playbook("reset", "--limit=e3", "--extra-vars=reset_confirmed=true", inventory=folder))
     record = folder / "etcd_replaced.txt"
     run_lab_command("kill", "e2")
-    kill_playbook_at("heal", inventory=folder, task="Record what is about to be done", line=r"changed: \[e3\]")
+    kill_playbook_at("heal", inventory=folder, task="Record the planned replacements", line=r"changed: \[e3\]")
     assert "e2 replaced by e3" in record.read_text(encoding="utf-8")
     run_lab_command("start", "e2")
 

@@ -115,7 +115,7 @@ def test_same_command_continues_after_a_kill(
             "reboot",
             *arguments,
             inventory=inventory,
-            task="Wait until all components are ready that ran before",
+            task="Wait until the components are ready again",
             line=r"ok: \[w1\]",
         )
         between = boots()
@@ -135,7 +135,7 @@ def test_no_host_reboots_twice_after_a_kill_at_the_last_host(
             "reboot",
             *arguments,
             inventory=inventory,
-            task="Wait until all components are ready that ran before",
+            task="Wait until the components are ready again",
             line=r"ok: \[w3\]",
         )
         between = boots()

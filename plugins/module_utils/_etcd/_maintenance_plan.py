@@ -159,14 +159,14 @@ def refuse_corruption(cluster: EtcdCluster) -> None:
     corrupt = sorted({member.label for member in cluster.members if member.identity in corrupt_ids})
     if corrupt:
         raise MaintenanceRefused(
-            f"The data of {', '.join(corrupt)} differs from that of the others (alarm CORRUPT). Nothing is touched. "
+            f"The data of {', '.join(corrupt)} differs from that of the others (alarm CORRUPT). Nothing was changed. "
             f"Run the playbook maintain_etcd with -e etcd_corrupt_member={corrupt[0]}, which removes it, "
             "keeps its data as evidence and disarms the alarm. Then run the playbook site: it joins again."
         )
     if UNKNOWN_MEMBER in corrupt_ids:
         raise MaintenanceRefused(
             "The data of the members differ, and etcd cannot tell whose is right (alarm CORRUPT). "
-            "Nothing is touched. Keep copies of all data directories as evidence, and restore an older snapshot. "
+            "Nothing was changed. Keep copies of all data directories as evidence, and restore an older snapshot. "
             "Or, if you know which member is wrong, remove it and disarm the alarm with 'etcdctl alarm disarm'."
         )
 

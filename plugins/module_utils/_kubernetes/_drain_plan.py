@@ -193,7 +193,10 @@ def describe_blocking_budgets(pod: Mapping[str, Any], budgets: Iterable[Mapping[
     covering = [budget for budget in budgets if _covers(budget, pod)]
     if len(covering) > 1:
         names = ", ".join(_format_budget_name(budget) for budget in covering)
-        return [f"more than one PodDisruptionBudget covers it ({names}), so the API refuses every eviction: leave one"]
+        return [
+            f"more than one PodDisruptionBudget covers it ({names}), so the API refuses every eviction: "
+            "keep only one of them"
+        ]
     ready = _readiness.get_condition(pod, "Ready").get("status") == "True"
     return [_describe_shortage(budget) for budget in covering if not _allows_eviction(budget, ready=ready)]
 

@@ -126,7 +126,7 @@ def check_flags(flags: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     if removed and len(removed) < len(TLS_FLAGS):
         yield (
             f"flannel_flags takes {' and '.join(removed)} away: flannel would ask etcd without TLS, "
-            "or trust other authorities than that of etcd",
+            "or trust other CAs than that of etcd",
             f"Take {' and '.join(removed)} out of flannel_flags",
         )
 
@@ -283,7 +283,7 @@ def refuse_changes(changes: list[str], key: str) -> None:
     if changes:
         raise FlannelError(
             f"{key} would change {' and '.join(changes)}. "
-            "Running pods keep their addresses and routes, so this takes down time: drain all nodes and "
+            "Running pods keep their addresses and routes, so this needs downtime: drain all nodes and "
             "stop flannel everywhere, then run again with force, or restore the old values."
         )
 

@@ -25,7 +25,7 @@ KubernetesObject = Mapping[str, Any]
 POD_CAUSES = (
     (
         ("ErrImage", "ImagePull", "pull image"),
-        "The node lacks the image, and cannot pull it. Check its way to the registry. "
+        "The node lacks the image, and cannot pull it. Check its connection to the registry. "
         "With image archives, run systemctl restart container-images there.",
     ),
     (

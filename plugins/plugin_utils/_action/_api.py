@@ -114,8 +114,7 @@ class ApiAction(_host_action.HostAction):
         directory = self._setting("pki_directory", task_vars)
         if not directory:
             raise AnsibleActionFail(
-                "The directory of the authorities is not set. "
-                "Set pki_directory as a variable or as an option of the task."
+                "The directory of the CAs is not set. Set pki_directory as a variable or as an option of the task."
             )
         return _authority.AuthorityStore(directory, self._setting("pki_passphrase", task_vars))
 

@@ -54,7 +54,7 @@ def append(name: str, entries: Iterable[Any]) -> None:
     with path(name).open("ab", buffering=0) as file:
         written = file.write(content)
     if written != len(content):
-        raise OSError(f"The file system of {path(name)} is full.")
+        raise OSError(f"The file system of {path(name)} is full. Free space there, and run again.")
 
 
 def read_entries(name: str) -> Iterator[Any]:

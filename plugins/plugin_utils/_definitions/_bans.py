@@ -44,7 +44,7 @@ class Bans:
         lines = "\n".join(str(ban) for ban in self.unrecorded if ban.host in names)
         if lines:
             raise _authority.AuthorityError(
-                f"Nothing was changed. The masters refuse hosts of the inventory, and {_expulsion.FILE} in "
+                f"Nothing was changed. The masters ban hosts of the inventory, and {_expulsion.FILE} in "
                 f"{self.directory} lacks their lines:\n{lines}\n"
                 "Your copy of the inventory may be outdated. Take these hosts out of it, and give a new machine "
                 f"another name. {HOW_TO_LIFT}."
@@ -62,8 +62,8 @@ class Bans:
             outcome = "It cannot be written."
         names = ", ".join(ban.host for ban in self.unrecorded)
         return [
-            f"The masters refuse {names}, but {_expulsion.FILE} in {self.directory} does not say so. "
-            f"They stay refused. {outcome} {HOW_TO_LIFT}."
+            f"The masters ban {names}, but {_expulsion.FILE} in {self.directory} does not say so. "
+            f"They stay banned. {outcome} {HOW_TO_LIFT}."
         ]
 
 

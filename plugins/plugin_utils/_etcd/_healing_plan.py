@@ -216,7 +216,7 @@ def merge_views(views: Mapping[str, MemberView]) -> MajorityView:
     cluster_ids = {views[name].cluster for name in answers}
     memberships = {_get_membership(entries) for entries in answers.values()}
     if len(cluster_ids) > 1 or len(memberships) > 1:
-        problem = f"The members {', '.join(sorted(answers))} do not agree on the member list, which is just changing."
+        problem = f"The members {', '.join(sorted(answers))} do not agree on the member list, which is changing now."
         return MajorityView(problem=problem, transient=True)
 
     entries = _merge_entries(list(answers.values()))

@@ -16,16 +16,14 @@ def list_secrets_to_rotate(kinds: Collection[str], exposed: ExposedSecrets) -> l
     """Describe the keys and Secrets that hosts of these kinds had, and what each opens until it is rotated."""
     lines = []
     if "master" in kinds:
-        lines.append("the key that signs tokens (pki/service_account): it makes tokens of any service account")
-        lines.append("the keys that encrypt Secrets (pki/encryption): they open all Secrets in an etcd snapshot")
+        lines.append("the service account signing key (pki/service_account): it makes tokens of any service account")
+        lines.append("the keys that encrypt Secrets (pki/encryption): they decrypt all Secrets in an etcd snapshot")
         lines.append(
-            "the authorities kubernetes and front_proxy: "
-            "certificates of the control plane open the API and every kubelet, and cannot be refused"
+            "the CAs kubernetes and front_proxy: "
+            "certificates of the control plane give access to the API and every kubelet, and cannot be banned"
         )
     if _has_etcd_access(kinds):
-        lines.append(
-            "the authority etcd: its client certificates read and write everything in etcd, and cannot be refused"
-        )
+        lines.append("the CA etcd: its client certificates read and write everything in etcd, and cannot be banned")
         lines.append("all Secrets of the cluster")
         return lines
     if "pool" in kinds:

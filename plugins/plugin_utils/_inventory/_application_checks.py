@@ -189,7 +189,7 @@ def _check_load_balancer(inventory: Inventory, master: str) -> Findings:
 
 def _check_address_ranges(inventory: Inventory, items: list[object]) -> Findings:
     taken = [(f"{description} ({text})", _parse_range(text)) for description, text in _list_taken_addresses(inventory)]
-    remedy = "Choose addresses on the link of the nodes that nothing else uses, such as 192.0.2.240-192.0.2.249"
+    remedy = "Choose addresses in the subnet of the nodes that nothing else uses, such as 192.0.2.240-192.0.2.249"
     for text in items:
         address_range = _parse_range(str(text))
         subject = f"{ADDRESSES} has {show(text)}"

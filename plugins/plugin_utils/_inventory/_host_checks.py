@@ -81,7 +81,7 @@ def _check_addresses(inventory: Inventory) -> Iterator[Problem]:
             detected = [host for host in unset if inventory.found_addresses.get(host)]
             if detected:
                 remedy = (
-                    f"A run has found it on {show_hosts(detected)}, and {_addresses.FILE} counts before ansible_host. "
+                    f"A run has found it on {show_hosts(detected)}, and {_addresses.FILE} overrides ansible_host. "
                     "Check that each ansible_host leads to its own machine. If so, give each its own node_address"
                 )
             yield Problem(

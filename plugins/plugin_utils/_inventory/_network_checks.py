@@ -134,7 +134,7 @@ def _check_virtual_address(inventory: Inventory) -> Findings:
     text = inventory.get_setting(VIRTUAL_ADDRESS)
     if not text:
         return
-    remedy = "Choose a free address on the link of the masters, without a prefix or port"
+    remedy = "Choose a free address in the subnet of the masters, without a prefix or port"
     if reason := check_host_address(text):
         yield f"{VIRTUAL_ADDRESS} {show(text)} {reason}", remedy
         return

@@ -114,7 +114,7 @@ def _check_pool(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]]:
     yield from _check_network(pool, inventory)
     for key, number in (("maximum", pool.maximum), ("token_version", pool.token_version)):
         if number < 0:
-            yield f"{key} is {number}, but a number from 0 on is needed", f"Write it like {key}: 2"
+            yield f"{key} is {number}, but a number of 0 or more is needed", f"Write it like {key}: 2"
     for what in _label_checks.check_labels_and_taints(pool.labels, pool.taints, prefix=""):
         yield what, "Write them like labels: {gpu: 'true'} and taints: [gpu=true:NoSchedule]"
     for key in pool.labels:

@@ -80,7 +80,7 @@ class ValueRule:
 
 
 def _require_range(description: str, minimum: float, maximum: float = _MAX_NUMBER) -> ValueRule:
-    upper_bound = "on" if maximum == _MAX_NUMBER else f"to {maximum}"
+    upper_bound = "up" if maximum == _MAX_NUMBER else f"to {maximum}"
     # This also rejects NaN, which YAML allows.
     return ValueRule(f"{description} from {minimum} {upper_bound}", lambda value: minimum <= value <= maximum)
 
@@ -141,7 +141,7 @@ _RETENTION = _require_range("a number (0 keeps all)", 0)
 _BYTES = _require_range("a number of bytes", 0)
 _DAYS = _require_range("a number of days", 1, _pki_model.MAX_DAYS)
 # Ansible treats 0 as all hosts at once.
-_BATCH = ValueRule("a number of hosts from 1 on, or a percentage from 1% to 100%,", _is_batch_size, per_item=False)
+_BATCH = ValueRule("a number of hosts (1 or more), or a percentage from 1% to 100%,", _is_batch_size, per_item=False)
 
 # Long passphrases prevent brute-force attacks on a copy of the file, because ansible-vault uses only 10,000 rounds of
 # key derivation.
@@ -161,7 +161,7 @@ RULES: Mapping[str, ValueRule] = {
         "an image with a tag, as NAME:TAG or NAME:TAG@DIGEST,", _further_images.REFERENCE
     ),
     "bundle_python": _require_pattern(
-        'a version of Python from 3.11 on, such as "3.13",', re.compile(r"|3\.(1[1-9]|[2-9]\d)")
+        'a version of Python (3.11 or later), such as "3.13",', re.compile(r"|3\.(1[1-9]|[2-9]\d)")
     ),
     "bundle_versions": _require_pattern(
         "a version of Kubernetes, as MAJOR.MINOR.PATCH,", re.compile(f"v?{_version.PATTERN.pattern}")
@@ -250,7 +250,7 @@ RULES: Mapping[str, ValueRule] = {
     "pools_batch": _BATCH,
     "pools_certificate_days": _require_range("a number of days", 1, 365),
     "pools_forget_after": ValueRule(
-        "0, or a number of seconds from 30 on,", lambda value: value == 0 or 30 <= value <= _MAX_NUMBER
+        "0, or a number of seconds (30 or more),", lambda value: value == 0 or 30 <= value <= _MAX_NUMBER
     ),
     "pools_ready_timeout": _TIMEOUT,
     "reboot_timeout": _TIMEOUT,

@@ -135,7 +135,7 @@ def _format_record(record: Mapping[str, Any]) -> Iterator[str]:
         absent = f", without {show_hosts(record['absent'])}" if record["absent"] else ""
         yield f"  finished at {text['until']}{absent}"
     elif record["state"] == RUNNING:
-        yield f"  has no end: it still runs, or its control node was lost after {text['until']}"
+        yield f"  has not finished: it still runs, or its control node was lost after {text['until']}"
     else:
         failure = f"; the last failure was {text['failure']}" if text["failure"] else ""
         yield f"  failed or was interrupted at {text['until']}{failure}"

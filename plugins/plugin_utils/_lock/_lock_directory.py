@@ -113,7 +113,7 @@ class LockDirectory:
             # The monotonic clock would stand still while a laptop sleeps.
             age = time.time() - answer.get("granted", 0)
             if not 0 <= age < _claim.TRUSTED_SECONDS:
-                missing[host] = answer.get("cause") or "the claim was not renewed"
+                missing[host] = answer.get("cause") or "the lock was not renewed"
         return missing
 
     def find_held_hosts(self) -> set[str]:

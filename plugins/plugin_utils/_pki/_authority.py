@@ -229,7 +229,7 @@ class AuthorityStore:
         for entry in self.read_certificates(f"{authority}/{certificate}")[:1]:
             if _has_expired(entry):
                 raise AuthorityError(
-                    f"The authority {authority} in {self.path(authority)} expired on "
+                    f"The CA {authority} in {self.path(authority)} expired on "
                     f"{entry.not_valid_after_utc:%Y-%m-%d}. Replace it with the playbook rotate_ca."
                 )
 
@@ -294,7 +294,7 @@ class AuthorityStore:
         chain = self.read_certificates(f"{authority}/{certificate}")
         if not chain:
             raise AuthorityError(
-                f"There is no authority {authority} in {directory}. The module authorities creates it."
+                f"There is no CA {authority} in {directory}. Correct pki_directory, or run site for a new cluster."
             )
         # An interrupted rotation may have left the new key under its first name.
         names = (KEY, NEXT_KEY) if certificate == CERTIFICATE else (NEXT_KEY,)
@@ -307,13 +307,13 @@ class AuthorityStore:
             )
         if key is None:
             raise AuthorityError(
-                f"The authority {authority} in {directory} has a certificate but no key, so it cannot sign. "
+                f"The CA {authority} in {directory} has a certificate but no key, so it cannot sign. "
                 f"Put the key of {certificate} there as {names[0]}."
                 + (" If it is lost, replace the CA with the playbook rotate_ca." if certificate == CERTIFICATE else "")
             )
         if not _x509.is_ca(chain[0]):
             raise AuthorityError(
-                f"The first certificate of {certificate} in {directory} is not that of an authority: it may not sign."
+                f"The first certificate of {certificate} in {directory} is not a CA certificate, so it may not sign."
             )
         return chain[0], key
 
@@ -343,7 +343,9 @@ class AuthorityStore:
     def _read_signing_key(self) -> _x509.PrivateKey:
         key = self.read_key(SIGNING_KEY)
         if key is None:
-            raise AuthorityError(f"There is no {self.path(SIGNING_KEY)}. The module authorities creates it.")
+            raise AuthorityError(
+                f"There is no {self.path(SIGNING_KEY)}. Correct pki_directory, or run site for a new cluster."
+            )
         return key
 
     def read_service_account_public_keys(self) -> str:
@@ -367,7 +369,7 @@ class AuthorityStore:
         if content is None and name == FORMER_ENCRYPTION_KEYS:
             return []
         if content is None:
-            raise AuthorityError(f"There is no {path}. The module authorities creates it.")
+            raise AuthorityError(f"There is no {path}. Correct pki_directory, or run site for a new cluster.")
         try:
             keys = json.loads(_vault.decrypt(content, self._passphrase))
             return [

@@ -120,17 +120,17 @@ class AuthorityMaker:
             margin = 0 if self._exists(f"{authority}/{_authority.NEXT_CERTIFICATE}") else _plan.DAY
             if issuer.not_after <= time.time() + margin:
                 raise _authority.AuthorityError(
-                    f"The authority {authority} in {directory} has expired or expires within a day, on "
+                    f"The CA {authority} in {directory} has expired or expires within a day, on "
                     f"{_plan.format_date(issuer.not_after)}. Replace it with the playbook rotate_ca."
                 )
             if issuer.not_after - time.time() < EXPIRY_WARNING_DAYS * _plan.DAY:
                 warnings.append(
-                    f"The authority {authority} in {directory} ends on {_plan.format_date(issuer.not_after)}. "
+                    f"The CA {authority} in {directory} expires on {_plan.format_date(issuer.not_after)}. "
                     "Rotate it before then, with the playbook rotate_ca."
                 )
             if not self._store.has_root(authority):
                 warnings.append(
-                    f"The root above the authority {authority} is missing in {directory}. Append it to "
+                    f"The root certificate of the CA {authority} is missing in {directory}. Append it to "
                     f"{_authority.CERTIFICATE}: programs that use OpenSSL, such as haproxy, need it to verify "
                     "servers."
                 )

@@ -73,7 +73,7 @@ def check_authorities(
         ]
     raise _authority.AuthorityError(
         f"Nothing was changed. The CAs in {store.directory} belong to {last_owner}, but this run is for {cluster}. "
-        "With the same CAs, the administrators and hosts of each cluster could enter the other. "
+        "With the same CAs, the administrators and hosts of each cluster could access the other. "
         "Give this inventory a directory of its own, without a copy of pki, snapshots and admin.kubeconfig. If it "
         f"is the same cluster on other hosts, delete {evidence_path} and the old kubeconfig of the administrator, "
         "and run again."

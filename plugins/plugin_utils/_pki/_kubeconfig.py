@@ -104,7 +104,7 @@ def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tupl
     except (yaml.YAMLError, LookupError, TypeError, ValueError, AttributeError, _x509.X509Error):
         raise KubeconfigError("it cannot be read") from None
     if content is None or content.public_key != key_digest:
-        raise KubeconfigError("its certificate and key do not fit")
+        raise KubeconfigError("its certificate and key do not match")
     return existing, content
 
 

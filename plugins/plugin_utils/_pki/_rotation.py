@@ -240,7 +240,7 @@ class Rotation:
             self._check_next_ca(authority)
         elif signer := self._store.find_external_signer(authority):
             raise _authority.AuthorityError(
-                f"The CA {authority} signs with the program {signer}, so its key is not here. Nothing was changed. "
+                f"The CA {authority} uses the external signer {signer}, so its key is not here. Nothing was changed. "
                 "Create the new CA where the key is, and put its certificate here as "
                 f"{self._store.path(certificate)}. To replace only other CAs, name them with rotate_only."
             )

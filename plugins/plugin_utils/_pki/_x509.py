@@ -344,7 +344,7 @@ def _create_builder(
 ) -> x509.CertificateBuilder:
     if end <= start:
         raise X509Error(
-            f"The certificate of {subject.rfc4514_string()} would end on {end:%Y-%m-%d}, before it begins. "
+            f"The certificate of {subject.rfc4514_string()} would expire on {end:%Y-%m-%d}, before it becomes valid. "
             "Choose a longer validity."
         )
     builder = x509.CertificateBuilder(issuer, subject, public_key, x509.random_serial_number())

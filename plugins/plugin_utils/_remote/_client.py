@@ -31,7 +31,7 @@ LOG_TIMESTAMP = re.compile(r"(?m)^\d{4}/\d\d/\d\d [\d:]{8} ")
 HINTS = {
     "didn't find section": (
         "A name before a colon is a remote of your rclone.conf. "
-        "Otherwise write BUCKET/FOLDER, and set cluster_remote_settings"
+        "Otherwise write BUCKET/DIRECTORY, and set cluster_remote_settings"
     ),
     "knownhosts: key": (
         "Compare the host keys with known_hosts_file. "

@@ -193,7 +193,9 @@ class State:
         match = ARCHIVE_NAME.fullmatch(newest)
         number = int(match[1]) + 1 if match else 1
         if number > MAX_ARCHIVE_NUMBER:
-            raise StorageError(f"No number follows {newest} in {self.storage.path}. If it is a copy, delete it.")
+            raise StorageError(
+                f"No archive can be numbered after {newest} in {self.storage.path}. If it is a copy, delete it."
+            )
         return number
 
     def _list_storage(self) -> list[str]:

@@ -10,6 +10,8 @@ import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _run_report
+
 
 def format_report(failures: Mapping[str, Mapping[str, Any]], *, command: str, restarted: Sequence[str] = ()) -> str:
     """Format the failures of all hosts, and the restarts before them.
@@ -21,7 +23,7 @@ def format_report(failures: Mapping[str, Mapping[str, Any]], *, command: str, re
     """
     lines = []
     for host, result in sorted(failures.items()):
-        lines += _describe_failure(host, result)
+        lines += _describe_failure(host, _run_report.find_failed_item(result))
     if restarted:
         lines.append("This run restarted these components, which are ready again:")
         lines.extend(f"  {line}" for line in restarted)

@@ -108,16 +108,19 @@ def describe_long_tasks(running: Iterable[Started], *, since: float, now: float,
     return lines
 
 
-def extract_message(result: Mapping[str, Any]) -> str:
-    """Return the message of a failed task, or of the first failed item of its loop."""
-    message = result.get("msg")
+def find_failed_item(result: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return the first failed item of a loop, whose own message has no cause. Without a loop, return the result."""
     items = result.get("results")
     if isinstance(items, Sequence):
         for item in items:
-            if isinstance(item, Mapping) and item.get("failed"):
-                message = item.get("msg")
-                break
-    return str(message or result.get("censored") or "There is no message.")
+            if isinstance(item, Mapping) and (item.get("failed") or item.get("unreachable")):
+                return item
+    return result
+
+
+def extract_message(result: Mapping[str, Any]) -> str:
+    """Return the message of a failed task, or of the first failed item of its loop."""
+    return str(find_failed_item(result).get("msg") or result.get("censored") or "There is no message.")
 
 
 def suggest_next_step(action: str, result: Mapping[str, Any]) -> str:
@@ -151,7 +154,7 @@ def summarize(
     took = format_duration(seconds)
     lines = _describe_left_out(failures, took=took) if finished else _describe_failures(failures, took=took)
     if done:
-        lines.append("Planned changes until then:" if check else "Changes until then:")
+        lines.append("Planned changes before the failure:" if check else "Changes before the failure:")
         lines.extend(done)
     lines.append(f"Next: remove the cause, then {then or 'run the same command again'}.")
     return lines

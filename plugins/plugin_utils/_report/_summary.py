@@ -31,7 +31,9 @@ LISTED = ("component", "program")
 """The kinds whose names are all shown, without the word for their kind."""
 NAMED = ("add-on", "release")
 """Likewise, but with that word."""
-PLURALS = {"authority": "authorities"}
+NOUNS = {"authority": "CA", "folder": "directory"}
+"""The words for kinds that have another name in the journal."""
+PLURALS = {"directory": "directories"}
 INTERRUPTIONS = ("restart", "stop", "drain", "end_pods", "rebuild")
 
 ACTIONS = {"end_pods": "end all pods", "etcd_quorum": "transfer the etcd leadership"}
@@ -244,7 +246,7 @@ def _describe_operation(operation: _Operation, names: Sequence[str]) -> str:
     if operation.kind in LISTED:
         reason = f" ({to_one_line(operation.reason)})" if operation.reason else ""
         return f"{action} {listed}{reason}"
-    kind = operation.kind
+    kind = NOUNS.get(operation.kind, operation.kind)
     if len(names) != 1:
         kind = PLURALS.get(kind, f"{kind}s")
     if len(names) > SHOWN_NAMES and operation.kind not in NAMED:

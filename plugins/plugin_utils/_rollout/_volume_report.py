@@ -36,7 +36,7 @@ def _describe(volume: Any) -> str:
     path = _read_field(volume, "path")
     text = f"volume {name}"
     if claim:
-        text += f" of the claim {claim}"
+        text += f" of the PVC {claim}"
     if path:
         text += f", in {path}"
     return text

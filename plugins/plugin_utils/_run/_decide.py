@@ -344,7 +344,10 @@ def format_order(steps: Sequence[Mapping[str, Any]]) -> list[str]:
     if len(hidden_steps) <= 1:
         return lines
     hosts = show_hosts({step["host"] for step in hidden_steps})
-    return [*lines[:MAX_SHOWN_STEPS], f"And {len(hidden_steps)} more, on {hosts}. upgrade_plan_file gets all."]
+    return [
+        *lines[:MAX_SHOWN_STEPS],
+        f"And {len(hidden_steps)} more, on {hosts}. Set upgrade_plan_file to get the full list.",
+    ]
 
 
 def plan_healing(

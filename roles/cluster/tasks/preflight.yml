@@ -25,6 +25,7 @@
 
     - name: Stop the run
       ansible.builtin.fail:
-        msg: The run stops. The errors are listed above.
+        # The summary shows only the last failure of a host.
+        msg: "{{ ansible_failed_result.msg | default('The run stops. The errors are listed above.') }}"
       # One message for all hosts.
       run_once: true

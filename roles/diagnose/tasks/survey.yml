@@ -3,7 +3,7 @@
 - name: Prepare the comparisons
   ignore_errors: true  # noqa: ignore-errors - the archive lists the failure
   block:
-    - name: Decide what follows from the observations
+    - name: Plan the run from the state of the hosts
       quorate.kubernetes.run_plan:
         part: survey
         identify: true
@@ -17,7 +17,7 @@
         tasks_from: authorities
       when: __diagnose_survey is succeeded
 
-    - name: Compare the workers that are alike
+    - name: Compare workers with the same settings
       quorate.kubernetes.run_plan:
         part: preview_survey
       when: __diagnose_survey is succeeded and __pki_checked is succeeded

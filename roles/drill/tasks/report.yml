@@ -1,4 +1,4 @@
 ---
-- name: Say what was proved
+- name: Report the result of the drill
   ansible.builtin.debug:
     msg: "{{ __drill_result.statement + ([] if drill_snapshot == 'latest' else [__drill_not_recorded]) }}"

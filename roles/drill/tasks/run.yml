@@ -1,6 +1,6 @@
 ---
 # Before anything can fail. So a drill that is killed does not leave the pass of an earlier one as the last word.
-- name: Tell status and the alerts that a drill has begun
+- name: Record that a drill has begun
   quorate.kubernetes.cluster_records:
     drill: begun
   # Another snapshot says nothing about the latest one.
@@ -29,7 +29,7 @@
   delegate_to: "{{ __drill_host }}"
   register: __drill_result
 
-- name: Tell status and the alerts that the drill has passed
+- name: Record that the drill has passed
   quorate.kubernetes.cluster_records:
     drill: passed
     drill_snapshot: "{{ __drill_result.snapshot }}"

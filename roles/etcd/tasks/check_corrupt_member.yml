@@ -11,7 +11,7 @@
       - etcd_corrupt_member in cluster_topology.etcd
       - __etcd_member_ids | length == 0 or __etcd_member_ids | select('in', __etcd_corrupt_ids) | length > 0
     fail_msg: >-
-      etcd_corrupt_member says {{ etcd_corrupt_member }}, of which etcd has no alarm CORRUPT, so nothing was changed.
+      etcd_corrupt_member is {{ etcd_corrupt_member }}, but etcd has no alarm CORRUPT for this member, so nothing was changed.
       A member with damaged data has to be down, and within the limit of the run.
       To remove a member for another reason use the playbook remove.
     quiet: true

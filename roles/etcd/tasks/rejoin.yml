@@ -4,7 +4,7 @@
   vars:
     __etcd_rejoins: true
 
-- name: Say where the damaged data is
+- name: Report where the damaged data is
   ansible.builtin.debug:
     msg: "{{ inventory_hostname }} has joined again. Its damaged data is in {{ etcd_joining.data_moved_to }}. Check the disk, then delete this copy."
   when: etcd_joining.data_moved_to is defined

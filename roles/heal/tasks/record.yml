@@ -1,5 +1,5 @@
 ---
-- name: Record what is about to be done
+- name: Record the planned replacements
   quorate.kubernetes.etcd_healing:
     directory: "{{ __heal_directory }}"
     members: "{{ cluster_topology.etcd }}"

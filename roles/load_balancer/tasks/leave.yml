@@ -1,5 +1,5 @@
 ---
-- name: Give up the virtual address
+- name: Release the virtual address
   quorate.kubernetes.components:
     components:
       - {name: api-virtual-address, state: absent}

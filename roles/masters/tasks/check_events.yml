@@ -1,6 +1,6 @@
 ---
 # An API server is ready only while the etcd for Events has a quorum.
-- name: Ask the etcd for Events, as the API server will
+- name: Test the connection to the etcd for Events
   quorate.kubernetes.etcd_quorum:
     action: connect
     name: "{{ inventory_hostname }}"
@@ -12,7 +12,7 @@
     required: false
   register: __masters_events
 
-- name: Check that it has a quorum
+- name: Check that the etcd for Events has quorum
   ansible.builtin.assert:
     that: __masters_events.allowed
     fail_msg: >-

@@ -1,6 +1,6 @@
 ---
 # A new master has to refuse the same hosts as the others, also if expelled_hosts.txt is missing.
-- name: Read which hosts the masters outside of the limit refuse
+- name: Read the bans from the masters outside of the limit
   quorate.kubernetes.builtin:
     module: slurp
     arguments:

@@ -28,5 +28,5 @@
 - name: Check that the timer reaches a master
   ansible.builtin.assert:
     that: __pki_login.results | selectattr('ping', 'defined') | list | length > 0
-    fail_msg: The timer cannot log in to any master. It has no SSH agent, and nobody types a password.
+    fail_msg: The timer cannot log in to any master. It has no SSH agent, and cannot ask for a password. Set ansible_ssh_private_key_file.
     quiet: true

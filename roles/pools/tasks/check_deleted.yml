@@ -13,7 +13,7 @@
     fail_msg: >-
       The cluster has the pool {{ lookup('quorate.kubernetes.plan', 'survey.former_pools') | join(', ') }}, but cluster_pools does not, and these nodes would be
       cut off: {{ __pools_plan.without_pool[:10] | join(', ') }}. Your copy of the inventory may be outdated.
-      To end a pool, first set its maximum to 0, and delete its machines and their Nodes.{{ __pools_volume_warning if __pools_volumes else '' }}
+      To delete a pool, first set its maximum to 0, and delete its machines and their Nodes.{{ __pools_volume_warning if __pools_volumes else '' }}
     quiet: true
   vars:
     __pools_volumes: "{{ __pools_read.volumes | default({}) | quorate.kubernetes.volume_lines(__pools_plan.without_pool) }}"

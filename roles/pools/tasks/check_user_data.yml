@@ -10,7 +10,7 @@
   register: __pools_written
   when: rotate_stage.next.kubernetes | default('') == 'drop'
 
-- name: Stop if it knows only the old CA
+- name: Stop if the user data has only the old CA
   ansible.builtin.assert:
     that: rotate_ignore_outdated_clients | default(false) | bool or __pools_written.outdated | length == 0
     fail_msg: >-

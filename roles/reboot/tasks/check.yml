@@ -14,7 +14,7 @@
     tasks_from: check_quorum
   when: "'etcd' in __reboot_kinds"
 
-- name: Check the same for the etcd for Events
+- name: Check that the etcd for Events keeps its quorum
   ansible.builtin.include_role:
     name: quorate.kubernetes.etcd
     tasks_from: check_quorum

@@ -14,7 +14,7 @@
       ansible.builtin.fail:
         msg: "The reboot failed: {{ ansible_failed_result.msg }}. If the host is still down, look at its console."
 
-- name: Wait until all components are ready that ran before
+- name: Wait until the components are ready again
   quorate.kubernetes.components_info:
     names: "{{ ansible_facts.host_observation.components | dict2items | selectattr('value.unit.active', 'equalto', 'active') | map(attribute='key') }}"
     required: true

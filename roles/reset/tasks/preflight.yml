@@ -55,7 +55,7 @@
     quiet: true
   when: __reset_leaves_etcd and not reset_force | bool
 
-- name: Check the same for the etcd for Events
+- name: Check that the etcd for Events keeps its quorum
   quorate.kubernetes.etcd_quorum:
     action: remove
     name: "{{ inventory_hostname }}"
@@ -72,7 +72,7 @@
   register: __reset_own_member
   when: inventory_hostname not in cluster_topology.etcd and __reset_staying_etcd | length > 0 and not reset_force | bool
 
-- name: Check that no such member is reset
+- name: Refuse to reset an etcd member that the inventory lacks
   ansible.builtin.assert:
     that: __reset_own_member.members | map(attribute='name') | select('in', __reset_staying_etcd) | list | length == 0
     fail_msg: >-

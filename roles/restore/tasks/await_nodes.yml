@@ -1,5 +1,5 @@
 ---
-- name: Wait until the Nodes that this run has not restarted follow the API, or are NotReady
+- name: Wait until the Nodes that this run has not restarted report to the API, or are NotReady
   quorate.kubernetes.restored_nodes:
     server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
     pki_directory: "{{ __restore_pki_directory }}"

@@ -9,8 +9,8 @@
 - name: Report what check mode cannot predict
   ansible.builtin.debug:
     msg: >-
-      The snapshot would be in its place here, with all members started. The next steps depend on its content: those of the playbook site, and a restart of
-      kubelet and the network components on every node.
+      At this point, a real run has restored the snapshot and started all members. The next steps depend on its content:
+      those of the playbook site, and a restart of kubelet and the network components on every node.
   # One message for all hosts.
   run_once: true
   # A real run continues and reports its steps.

@@ -1,6 +1,6 @@
 ---
 # Only now, because the run may have created keys since it has checked the snapshot.
-- name: Fit the snapshot to the current keys
+- name: Convert the snapshot to the current keys
   ansible.builtin.import_tasks: read_snapshot.yml
   vars:
     __restore_name: "{{ __restore_source.snapshot | default(restore_snapshot) }}"

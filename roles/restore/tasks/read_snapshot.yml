@@ -1,5 +1,5 @@
 ---
-- name: Hold the snapshot against the CAs and keys of the control node
+- name: Check the snapshot against the CAs and keys of the control node
   quorate.kubernetes.restore_source:
     snapshot: "{{ __restore_name }}"
     state: "{{ __restore_wanted }}"

@@ -14,7 +14,7 @@
   # It has no result if the last stage was left out.
   when: rotate_stage.postponed | default('') | length > 0
 
-- name: Report what follows
+- name: Report whether a backup follows
   ansible.builtin.debug:
     msg: "{{ __rotate_backup_follows if pki_archive_passphrase | default(rotate_pki_passphrase) | length > 0 else __rotate_no_backup }}"
   # A preview has rotated nothing.

@@ -3,7 +3,7 @@
   ansible.builtin.assert:
     that: __upgrade_failed | length <= upgrade_max_failures | int
     fail_msg: |-
-      No further node was begun, since {{ __upgrade_failed | length }} failed and upgrade_max_failures is {{ upgrade_max_failures }}.
+      No further node was changed, because {{ __upgrade_failed | length }} failed and upgrade_max_failures is {{ upgrade_max_failures }}.
       {{ __upgrade_failed | quorate.kubernetes.failure_report(hostvars) }}
     quiet: true
   when: __upgrade_failed | length > 0

@@ -99,7 +99,7 @@ def test_nodes_and_pods_are_deleted_only_after_the_host_is_refused(cluster: harn
     arguments: dict[str, Any] = {"names": ["x2"], "servers": {"m1": cluster.server}}
     failed = cluster.run_playbook("expelled_nodes", wait_timeout=1, **arguments)
     assert (
-        "Nothing was deleted, because the API server of m1 still lets in system:kube-proxy, system:node:x2, "
+        "Nothing was deleted, because the API server of m1 still accepts system:kube-proxy, system:node:x2, "
         in failed["msg"]
     )
     assert cluster.get("node", "x2")

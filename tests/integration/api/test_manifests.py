@@ -291,6 +291,6 @@ def test_check_mode_without_a_ca(cluster: harness.Cluster) -> None:
     assert predicted["changed"]
     assert predicted["executions"] == 0
     assert (
-        "There is no authority kubernetes in /nonexistent"
+        "There is no CA kubernetes in /nonexistent"
         in cluster.run_playbook("manifests", objects=[namespace("new")], pki_directory="/nonexistent")["msg"]
     )

@@ -177,5 +177,5 @@ def test_interrupted_replacement_is_finished(store, anna, files, monkeypatch):
 
 def test_copy_with_the_last_number_is_an_error_and_hides_no_later_archive(store, anna):
     shutil.copy(min(store.rglob("*.vault")), store / COPY.replace("000009", "999999"))
-    with pytest.raises(StorageError, match="No number follows"):
+    with pytest.raises(StorageError, match="No archive can be numbered after"):
         anna.send()

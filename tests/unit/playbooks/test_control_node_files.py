@@ -101,7 +101,7 @@ def test_denial_of_a_master_returns_to_the_record(folder: Path, task: dict[str, 
 def test_expelled_host_in_an_inventory_without_the_record_is_refused(folder: Path) -> None:
     code, output = run(folder / "hosts.yml", refusing("w1"), AUTHORITIES)
     assert code != 0
-    assert "The masters refuse hosts of the inventory" in output
+    assert "The masters ban hosts of the inventory" in output
     assert not (folder / "expelled_hosts.txt").exists()
 
 

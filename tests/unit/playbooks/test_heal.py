@@ -152,7 +152,7 @@ def test_record_is_unchanged_while_another_run_holds_the_lock(heal: Heal, anothe
 def test_recovered_member_is_removed_from_the_record(heal: Heal, mode: str) -> None:
     code, output = heal.run(mode, [])
     assert code == 0, output
-    assert "take from the record: e2 replaced by s1" in output
+    assert "remove from the record: e2 replaced by s1" in output
     assert not heal.is_recorded
 
 

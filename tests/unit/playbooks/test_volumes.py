@@ -10,7 +10,7 @@ from tests.bench.played.cluster import ROOT, Cluster
 
 WORKER = "w0001"
 PATH = "/srv/{{ 6 * 7 }}"
-NAMED = f"{WORKER}: volume pvc-1 of the claim shop/data, in {PATH}"
+NAMED = f"{WORKER}: volume pvc-1 of the PVC shop/data, in {PATH}"
 REMOVE = ("remove", f"--extra-vars=remove_hosts={WORKER}")
 RESET = ("reset", "--extra-vars=reset_confirmed=true")
 LONG = pytest.mark.long

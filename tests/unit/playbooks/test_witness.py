@@ -143,7 +143,7 @@ def test_run_on_a_worker_gives_no_certificates_to_a_host_that_the_masters_refuse
         f"# {new} expelled at 2026-11-21T12:00:00Z, its certificates end by 2999-11-21T12:00:00Z\n"
     )
     master.save()
-    assert "The masters refuse hosts of the inventory" in cluster.playbook("site", f"--limit={new}").output
+    assert "The masters ban hosts of the inventory" in cluster.playbook("site", f"--limit={new}").output
     assert cluster.host(new).state["certificates"] == {}
 
 
@@ -153,7 +153,7 @@ def test_run_on_a_new_worker_compares_the_fixed_settings_with_a_master(cluster):
     run = cluster.playbook("site", f"--limit={new}")
     assert (run.code, run.changed) == (2, []), run.output[-3000:]
     for words in ("m1: The cluster was built with other settings", "to 10.128.0.0/14", "host-gw"):
-        assert words in " ".join(run.output.split())
+        assert words in " ".join(run.output.partition("SUMMARY")[2].split())
 
 
 @pytest.mark.long

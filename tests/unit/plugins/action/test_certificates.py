@@ -356,9 +356,7 @@ def test_names_in_a_request_are_ignored(host: Host) -> None:
         pytest.param(
             lambda h: (h.root / "pki/etcd/ca.key").unlink(), {}, "a certificate but no key", id="CA without a key"
         ),
-        pytest.param(
-            lambda _host: None, {"pki_directory": "/nonexistent"}, "There is no authority etcd", id="missing CA"
-        ),
+        pytest.param(lambda _host: None, {"pki_directory": "/nonexistent"}, "There is no CA etcd", id="missing CA"),
     ],
 )
 def test_errors_before_the_host_is_contacted(

@@ -140,7 +140,7 @@ def test_recovered_member_is_removed_from_the_record(healing: Healing, record: P
     assert healing("--check", views=views(), state="cancelled", **BEGUN)["changed"] is True
     assert record.read_text(encoding="utf-8") == LINES
     result = healing(views=views(), state="cancelled", **BEGUN)
-    assert result["plan"] == ["take from the record: e2 replaced by s1 at 2026-11-21T12:00:00Z"]
+    assert result["plan"] == ["remove from the record: e2 replaced by s1 at 2026-11-21T12:00:00Z"]
     assert [
         line for line in record.read_text(encoding="utf-8").splitlines() if not line.startswith("#")
     ] == LINES.splitlines()[1:]

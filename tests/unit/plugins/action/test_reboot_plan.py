@@ -43,7 +43,9 @@ def plan(
         ),
         pytest.param({}, {"all": True}, ["reboot_all is set"], id="all hosts"),
         pytest.param({}, {"upgrade": True}, ["packages will be upgraded"], id="packages to upgrade"),
-        pytest.param({"planned": True}, {}, ["an interrupted run has left it"], id="left by an interrupted run"),
+        pytest.param(
+            {"planned": True}, {}, ["an interrupted run has not finished its reboot"], id="left by an interrupted run"
+        ),
     ],
 )
 def test_reasons(state: dict[str, Any], arguments: dict[str, Any], reasons: list[str]) -> None:
@@ -54,7 +56,9 @@ def test_run_with_all_hosts_continues_after_an_interruption() -> None:
     """Only the hosts that are left reboot, and those that need it for another reason."""
     left = {"reboot_interrupted": ["w1"]}
     assert plan(STATE, groups=left, all=True)["reasons"] == []
-    assert plan({**STATE, "planned": True}, groups=left, all=True)["reasons"] == ["an interrupted run has left it"]
+    assert plan({**STATE, "planned": True}, groups=left, all=True)["reasons"] == [
+        "an interrupted run has not finished its reboot"
+    ]
 
 
 @pytest.mark.parametrize(

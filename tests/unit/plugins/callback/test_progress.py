@@ -144,7 +144,7 @@ def test_summary_of_a_failure_has_no_secret(tmp_path: Path) -> None:
     assert first.endswith('on m1, in the task "Use a secret":')
     assert "no_log: true" in message
     assert others == [
-        "Planned changes until then:",
+        "Planned changes before the failure:",
         "  m1, m2: restart it",
         "  m1: write a file",
         "Next: remove the cause, then run the same command again.",

@@ -221,7 +221,7 @@ def test_tls_ports_cover_each_component_that_other_hosts_connect_to(full_topolog
         pytest.param(["m1"], ["m2"], "m1 did not answer", id="both"),
     ],
 )
-@pytest.mark.parametrize(("check_mode", "outcome"), [(False, "is healed"), (True, "would be healed so")])
+@pytest.mark.parametrize(("check_mode", "outcome"), [(False, "is healed"), (True, "would be healed as follows")])
 def test_healing_report(
     unreachable: list[str], differing: list[str], ending: str, *, check_mode: bool, outcome: str
 ) -> None:

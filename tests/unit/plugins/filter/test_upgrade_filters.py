@@ -39,6 +39,12 @@ def test_failure_report_contains_the_version_to_resume_with() -> None:
     assert text.endswith("-e cluster_version=1.37.1")
 
 
+def test_failure_report_has_the_cause_of_a_failed_loop() -> None:
+    result = {"msg": "One or more items failed", "results": [{"msg": "fine"}, {"msg": "no room", "failed": True}]}
+    hosts = {"m1": {"cluster_topology": TOPOLOGY, "ansible_failed_result": result}}
+    assert "m1: no room" in failure_report.failure_report(["m1"], hosts)
+
+
 def test_failure_report_lists_earlier_restarts() -> None:
     failed: dict[str, Any] = {"cluster_topology": TOPOLOGY, "ansible_failed_result": {"msg": "no room"}}
     hosts = {

@@ -61,7 +61,7 @@ def test_server_sends_the_first_certificate_of_the_file(port: str, served: str, 
 
 def test_server_sends_another_certificate(port: str, other: str) -> None:
     assert served_certificates.find_outdated_ports({port: other}) == {
-        port: f"it sends another certificate than {other}"
+        port: f"the certificate that it serves differs from {other}"
     }
 
 

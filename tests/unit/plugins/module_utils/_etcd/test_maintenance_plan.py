@@ -140,7 +140,7 @@ def test_plan(state: EtcdCluster, options: dict[str, Any], steps: str) -> None:
     [
         pytest.param(cluster(alarms=(Alarm(3, "CORRUPT"),)), {}, "The data of m3 differs", id="corrupt member"),
         pytest.param(
-            cluster(alarms=(*NOSPACE, Alarm(3, "CORRUPT"))), {}, "Nothing is touched", id="corrupt member and no space"
+            cluster(alarms=(*NOSPACE, Alarm(3, "CORRUPT"))), {}, "Nothing was changed", id="corrupt member and no space"
         ),
         pytest.param(
             cluster(alarms=(Alarm(0, "CORRUPT"),)), {}, "cannot tell whose is right", id="unknown member corrupt"

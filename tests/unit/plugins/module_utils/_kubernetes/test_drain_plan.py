@@ -149,7 +149,8 @@ LABELS = {"labels": {"app": "web"}}
             pod(metadata=LABELS, **READY),
             [budget(allowed=1), budget(allowed=1)],
             [
-                "more than one PodDisruptionBudget covers it (shop/web, shop/web), so the API refuses every eviction: leave one"
+                "more than one PodDisruptionBudget covers it (shop/web, shop/web), so the API refuses every eviction: "
+                "keep only one of them"
             ],
             id="two budgets",
         ),

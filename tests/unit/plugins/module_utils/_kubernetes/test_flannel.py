@@ -227,7 +227,7 @@ def test_removal_of_single_tls_flags_is_a_problem(flags: dict[str, Any], what: s
 
 def test_error_contains_the_change_and_the_solution() -> None:
     _flannel.refuse_changes([], "/k")
-    with pytest.raises(_flannel.FlannelError, match=r"/k would change Network from 1 to 2.*down time.*force"):
+    with pytest.raises(_flannel.FlannelError, match=r"/k would change Network from 1 to 2.*downtime.*force"):
         _flannel.refuse_changes(["Network from 1 to 2"], "/k")
 
 

@@ -18,11 +18,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion impo
             ["shop/database", "service-account-token"],
             id="worker",
         ),
-        pytest.param(["etcd"], ExposedSecrets(), ["the authority etcd", "all Secrets"], id="etcd host"),
+        pytest.param(["etcd"], ExposedSecrets(), ["the CA etcd", "all Secrets"], id="etcd host"),
         pytest.param(
             ["etcd", "master"],
             ExposedSecrets(secrets=("shop/database",)),
-            ["signs tokens", "encrypt Secrets", "kubernetes and front_proxy", "the authority etcd", "all Secrets"],
+            ["signing key", "encrypt Secrets", "kubernetes and front_proxy", "the CA etcd", "all Secrets"],
             id="master",
         ),
     ],

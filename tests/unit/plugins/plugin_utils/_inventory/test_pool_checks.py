@@ -35,7 +35,7 @@ def test_text_and_empty_values_are_read_as_everywhere():
         ({"web": "big"}, "a mapping"),
         ({"web": {"network": "10.0.1.0/24", "maximun": 3}}, "Did you mean maximum?"),
         ({"web": {**VALID, "maximum": None}}, "has no maximum"),
-        ({"web": {**VALID, "maximum": -1}}, "a number from 0 on"),
+        ({"web": {**VALID, "maximum": -1}}, "a number of 0 or more"),
         ({"web": {**VALID, "network": ""}}, "has no network"),
         ({"web": {**VALID, "network": "10.0.1.5/24"}}, "is no IPv4 network"),
         ({"web": {**VALID, "network": "10.244.8.0/24"}}, "overlaps cluster_pod_network"),

@@ -206,7 +206,7 @@ def test_invalid_values(name: str, value: Any) -> None:
     ("name", "value", "expected"),
     [
         ("etcd_ready_timeout", -5, [" is -5, but a number of seconds from 1 to 604800 is needed"]),
-        ("etcd_snapshot_keep", -1, [" is -1, but a number (0 keeps all) from 0 on is needed"]),
+        ("etcd_snapshot_keep", -1, [" is -1, but a number (0 keeps all) from 0 up is needed"]),
         ("pki_passphrase", "hunter2", [" is (secret), but a text of at least 16 characters is needed"]),
         ("masters_shutdown_delay", "soon", [' is "soon", but a duration, such as 3s or 1m30s, is needed']),
         (

@@ -52,7 +52,7 @@ def test_run_without_changes_has_no_record(notes):
             {},
             ["  failed or was interrupted at 09:20; the last failure was node on m2"],
         ),
-        ([], {"over": False}, ["  has no end: it still runs, or its control node was lost after 09:20"]),
+        ([], {"over": False}, ["  has not finished: it still runs, or its control node was lost after 09:20"]),
         (
             [note("m2", reason="changed: etcd.service")],
             {},

@@ -187,7 +187,7 @@ def test_warning_for_an_intermediate_ca_without_its_root(pki: Path) -> None:
     (pki / "etcd/ca.crt").write_text(_x509.dump_bundle([intermediate]))
     (pki / "etcd/ca.key").write_bytes(_x509.dump_private_key(key))
     (pki / "etcd/trusted.crt").unlink()
-    assert [warning for warning in maker(pki).check() if "The root above the authority etcd is missing" in warning]
+    assert [warning for warning in maker(pki).check() if "The root certificate of the CA etcd is missing" in warning]
 
 
 def _authority_certificate(
@@ -258,7 +258,7 @@ def test_warning_for_an_authority_that_expires_soon(pki: Path) -> None:
     (pki / "etcd/ca.crt").write_text(_x509.dump_bundle([imported]))
     (pki / "etcd/ca.key").write_bytes(_x509.dump_private_key(key))
     (pki / "etcd/trusted.crt").write_text(_x509.dump_bundle([imported]))
-    assert [warning for warning in maker(pki).check() if "authority etcd" in warning and "Rotate it before" in warning]
+    assert [warning for warning in maker(pki).check() if "CA etcd" in warning and "Rotate it before" in warning]
 
 
 @pytest.mark.parametrize("name", ["etcd/ca.crt", "etcd/ca.key", "service_account/signing.key", "encryption/keys.json"])

@@ -131,7 +131,7 @@ def _with_another_key(parsed: dict[str, Any], other: dict[str, Any]) -> None:
             "it cannot be read",
             id="user without a certificate",
         ),
-        pytest.param(_with_another_key, "its certificate and key do not fit", id="another key"),
+        pytest.param(_with_another_key, "its certificate and key do not match", id="another key"),
     ],
 )
 def test_damaged_content_is_a_reason(

@@ -114,7 +114,7 @@ def test_validity_ends_relative_to_now_and_starts_earlier() -> None:
 
 
 def test_validity_that_ends_before_it_starts_is_an_error() -> None:
-    with pytest.raises(_x509.X509Error, match=r"CN=system:node:m1.* would end on .*, before it begins"):
+    with pytest.raises(_x509.X509Error, match=r"CN=system:node:m1.* would expire on .*, before it becomes valid"):
         leaf(authority(), life=datetime.timedelta(days=-1))
 
 

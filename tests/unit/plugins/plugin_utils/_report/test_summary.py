@@ -60,7 +60,7 @@ def task(host, name, **more):
         pytest.param(
             [Change(CLUSTER, "authority", one, "cross_sign") for one in "ab"],
             {},
-            ["cluster: cross sign authorities a, b"],
+            ["cluster: cross sign CAs a, b"],
             id="CAs",
         ),
         pytest.param(

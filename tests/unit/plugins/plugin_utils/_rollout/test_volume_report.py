@@ -10,7 +10,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import
 @pytest.mark.parametrize(
     ("volumes", "last"),
     [
-        pytest.param([{"name": "v", "claim": "a/b", "path": "/srv"}], "volume v of the claim a/b, in /srv", id="whole"),
+        pytest.param([{"name": "v", "claim": "a/b", "path": "/srv"}], "volume v of the PVC a/b, in /srv", id="whole"),
         pytest.param([{"name": "v\x1b\nw"}], "volume v w", id="control characters"),
         pytest.param(7, "volume without a name", id="nonsense"),
         pytest.param([{"name": "v"}] * 53, "and 3 more", id="many"),
