@@ -54,7 +54,7 @@
   import_playbook: stages/prepare.yml
   when: not ansible_check_mode
 
-- name: Prepare kubeadm's components for ours
+- name: Prepare kubeadm's components for the adoption
   hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -72,7 +72,7 @@
   import_playbook: adoption/nodes.yml
   vars: {__adopt_owner: collection}
 
-- name: Hold the adopted hosts against the inventory
+- name: Compare the adopted hosts with the inventory
   import_playbook: adoption/verify.yml
   # Check mode has moved nothing.
   when: not ansible_check_mode or (__adopt_decided is defined and __adopt_decided.adoption.nodes == [])

@@ -37,13 +37,13 @@
 - name: Report nodes that failed
   import_playbook: stages/report_failures.yml
 
-- name: End the way back to kubeadm
+- name: Make the adoption permanent
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Delete its keys and objects
+    - name: Delete kubeadm's keys and objects
       ansible.builtin.import_role:
         name: quorate.kubernetes.adopt
         tasks_from: finish
@@ -59,7 +59,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Back up its records
+    - name: Back up the records of the adoption
       ansible.builtin.import_role:
         name: quorate.kubernetes.adopt
         tasks_from: forget

@@ -33,7 +33,7 @@
         name: quorate.kubernetes.adopt
         tasks_from: begin_rollback
 
-- name: Give back the nodes
+- name: Roll back the nodes
   import_playbook: adoption/nodes.yml
   vars: {__adopt_owner: kubeadm}
 
@@ -44,13 +44,13 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Let them run on all nodes
+    - name: Let the DaemonSets run on all nodes
       ansible.builtin.import_role:
         name: quorate.kubernetes.adopt
         tasks_from: restore_daemon_sets
       when: __adopt_plan.recorded != [] and __adopt_plan.down.values() | select | list == []
 
-- name: Give back the masters
+- name: Roll back the masters
   import_playbook: adoption/masters.yml
   vars: {__adopt_owner: kubeadm}
 

@@ -141,7 +141,7 @@ class ActionModule(_base.LocalAction):
             if goal == "finish" and arguments["confirmed"] != topology["name"] and not self._task.check_mode:
                 raise _plan.AdoptionError(
                     "this step is not confirmed. "
-                    "It deletes the CA keys on the masters, and ends the way back to kubeadm. "
+                    "It deletes the CA keys on the masters, and rules out a rollback to kubeadm. "
                     f"To go on, add -e adopt_confirmed={topology['name']}"
                 )
         except _plan.AdoptionError as error:

@@ -512,8 +512,7 @@ class Manifests:
             plural, namespaced = self._defined[version, kind]
             return _client.Resource(_client.build_group_prefix(version), plural, namespaced)
         raise _client.KubernetesError(
-            f"this cluster knows no kind {kind} of {version}. "
-            "Is the version right, or is a custom resource definition missing?",
+            f"this cluster knows no kind {kind} of {version}. Is the version right, or is a CRD missing?",
             status=404,
         )
 

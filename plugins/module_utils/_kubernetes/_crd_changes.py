@@ -45,7 +45,7 @@ def explain_refusal(losses: Mapping[str, Sequence[str]]) -> str:
     """Return the error for the losses of some definitions, by their names."""
     causes = [f"{KIND} {name} would lose {format_losses(lost)}" for name, lost in losses.items()]
     return (
-        f"{'. '.join(causes)}. Objects would lose what they have stored there. If the cluster has a newer definition, "
+        f"{'. '.join(causes)}. Objects would lose what they have stored there. If the cluster has a newer CRD, "
         f"use that. To accept the loss, make a backup, and run again with -e addons_remove={','.join(losses)}"
     )
 

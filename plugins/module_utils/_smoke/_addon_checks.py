@@ -70,9 +70,9 @@ class AddonChecks:
             self.cluster.discard_volumes()
             if pod["status"]["phase"] != "Succeeded":
                 return CheckOutcome(
-                    self.nodes, f"a claim of the class {_objects.STORAGE_CLASS}", [self._explain_storage_failure(pod)]
+                    self.nodes, f"a PVC of the class {_objects.STORAGE_CLASS}", [self._explain_storage_failure(pod)]
                 )
-        return CheckOutcome(self.nodes, f"a claim is bound, written and read on {pod['spec']['nodeName']}")
+        return CheckOutcome(self.nodes, f"a PVC is bound, written and read on {pod['spec']['nodeName']}")
 
     def _run_pod(self, pod: _objects.KubernetesObject) -> _objects.KubernetesObject:
         name = self.cluster.apply(pod)["metadata"]["name"]
@@ -87,7 +87,7 @@ class AddonChecks:
             if not reason:
                 reason = self.cluster.read_events(name).get("FailedScheduling")
             return SmokeFinding(
-                (), f"a claim is not bound: {to_one_line(reason or 'no volume was created')}", PROVISIONER_CAUSE
+                (), f"a PVC is not bound: {to_one_line(reason or 'no volume was created')}", PROVISIONER_CAUSE
             )
         for container in pod["status"].get("containerStatuses") or ():
             ended = container["state"].get("terminated")

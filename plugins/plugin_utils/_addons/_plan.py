@@ -216,6 +216,6 @@ def explain_withheld(withheld: Sequence[AddonRemoval]) -> str:
             "The cluster has add-ons, or parts of them, that this inventory lacks:",
             *(f"  {removal}" for removal in withheld),
             "If this checkout is outdated, update it. "
-            f"To give them up, run site with -e addons_remove={names}; --check --diff previews that.",
+            f"To remove them, run site with -e addons_remove={names}; --check --diff previews that.",
         ]
     )

@@ -113,7 +113,7 @@ def plan_rollback(state: AdoptionState) -> AdoptionPlan:
     _require_all_hosts(state)
     if state.finished_hosts:
         raise AdoptionError(
-            f"there is no way back for {show_hosts(state.finished_hosts)}: "
+            f"no rollback is possible for {show_hosts(state.finished_hosts)}: "
             "adopt_finish has run, or kubeadm never had them."
         )
     for name, host in state.hosts.items():

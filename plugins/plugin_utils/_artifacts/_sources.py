@@ -181,7 +181,7 @@ class ArtifactResolver:
                 problems.append(pin.describe_mismatch(artifact.key, found=digest, where=path))
             elif observed.get(artifact.path) != digest and _is_truncated(path):
                 problems.append(
-                    f"{path} lacks its end. Put the whole file there, and remove its line from the checksum file if "
+                    f"{path} is truncated. Put the whole file there, and remove its line from the checksum file if "
                     "it has one."
                 )
             else:
@@ -249,7 +249,7 @@ class ArtifactResolver:
             pin = self._pins.get_locked_pin(artifact)
             if pin and os.path.isfile(path) and _is_truncated(path) and self.cache.hash_file(path) == pin.digest:
                 yield (
-                    f"{artifact.key}: {pin.source} pins the checksum of {path}, a download that lacks its end. "
+                    f"{artifact.key}: {pin.source} pins the checksum of {path}, a download that is truncated. "
                     f"Remove the line of this file from the checksum file, then run again with {artifact.package} in "
                     "artifacts_accept_unpinned."
                 )

@@ -219,7 +219,7 @@ def _store_verified(
         is_complete = _completeness.is_complete(file) if check_end else True
         if is_complete is False:
             raise _DamagedDownloadError(
-                f"{target.name}: {where} lacks its end. Nothing was kept. "
+                f"{target.name}: {where} is truncated. Nothing was kept. "
                 "Put the whole file there, or choose another source."
             )
         if is_complete is None and not delimited:

@@ -135,7 +135,7 @@ class ChartSource:
         version = content.read_metadata("version")
         if self.chart.version and version.removeprefix("v") != self.chart.version.removeprefix("v"):
             raise ChartError(
-                f"The row has the version {self.chart.version}, but {where} has {show(version)}. "
+                f"The entry has the version {self.chart.version}, but {where} has {show(version)}. "
                 "Correct version or chart."
             )
         return content

@@ -4,7 +4,7 @@
   vars: {__addons_waits: true}
   when: __addons_expects_network
 
-- name: Say what the nodes wait for
+- name: Report that the nodes need a CNI
   ansible.builtin.debug:
     msg: >-
       Nodes are NotReady, and DNS does not run, until they have a CNI. Install one, or name its manifests in addons_network_files.

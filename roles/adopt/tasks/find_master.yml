@@ -5,7 +5,7 @@
     wait: 0
   register: __adopt_servers
 
-- name: Stop unless one is ready
+- name: Stop unless an API server is ready
   ansible.builtin.fail:
     msg: This node was not moved, because it reaches no API server that is ready. The playbook status shows why. Repair one, and run again.
   when: __adopt_ready_masters == []

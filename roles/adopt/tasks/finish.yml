@@ -7,7 +7,7 @@
   # One cluster for all hosts.
   run_once: true
 
-- name: Record that there is no way back
+- name: Record that a rollback is no longer possible
   quorate.kubernetes.adopted_host:
     host: "{{ __adopt_host }}"
     state: staged

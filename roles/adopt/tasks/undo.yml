@@ -1,5 +1,5 @@
 ---
-- name: Ask whether the member is healthy all the same
+- name: Ask whether the member is healthy despite the failure
   quorate.kubernetes.etcd_quorum:
     action: confirm
     name: "{{ inventory_hostname }}"
@@ -10,7 +10,7 @@
   register: __adopt_member
   when: __adopt_part == 'etcd'
 
-- name: Ask whether the API server is ready all the same
+- name: Ask whether the API server is ready despite the failure
   quorate.kubernetes.api_servers_info:
     servers: {own: "{{ cluster_topology.api.servers[inventory_hostname] }}"}
     wait: 0

@@ -1,5 +1,5 @@
 ---
-- name: Hold the inventory and the keys against the running cluster
+- name: Check the inventory and the keys against the running cluster
   quorate.kubernetes.witness:
     host: "{{ __cluster_witness }}"
     purpose: "{{ __cluster_purpose }}"

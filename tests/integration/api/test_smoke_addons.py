@@ -136,7 +136,7 @@ def said(outcome):
 @pytest.mark.parametrize(
     ("is_corrupt", "expected"),
     [
-        pytest.param(False, f"passed: a claim is bound, written and read on {NODE}", id="sound"),
+        pytest.param(False, f"passed: a PVC is bound, written and read on {NODE}", id="sound"),
         pytest.param(
             True,
             "failed: a pod cannot read what another pod has written: exit code 1",
@@ -165,7 +165,7 @@ def test_volume_is_used_and_deleted(cluster, begin, tmp_path, is_corrupt, expect
 
 def test_claim_without_a_provisioner(begin):
     assert said(begin().check_storage(image="example.com/busybox", masters=[NODE])).startswith(
-        "failed: a claim is not bound"
+        "failed: a PVC is not bound"
     )
 
 

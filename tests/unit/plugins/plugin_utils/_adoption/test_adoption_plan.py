@@ -76,8 +76,8 @@ def test_cluster_is_surveyed_until_a_part_moves(owners, surveys):
         (_plan.plan_adoption, cluster("ccc ccc ccc", "finishing"), "playbook adopt_finish"),
         (_plan.plan_adoption, cluster("cck kkk kkk -"), "without a1"),
         (_plan.plan_adoption, cluster("kkk kkk kkk -", "returning"), "adopt_rollback"),
-        (_plan.plan_rollback, cluster("ccc ccc ccc", "finishing"), "no way back"),
-        (_plan.plan_rollback, cluster("+ + ccc", "adopted"), "no way back for m1, m2"),
+        (_plan.plan_rollback, cluster("ccc ccc ccc", "finishing"), "no rollback is possible"),
+        (_plan.plan_rollback, cluster("+ + ccc", "adopted"), "no rollback is possible for m1, m2"),
         (_plan.plan_rollback, cluster("ccc ccc ccc", m2={"expired": ["/a.crt"]}), "/a.crt on m2"),
         (_plan.plan_rollback, cluster("ccc ccc ccc", m2={"missing": ["/a.toml"]}), "/a.toml on m2"),
         (

@@ -477,7 +477,7 @@ class TestFileWithoutDigest:
     def test_pin_of_a_cut_file_is_reported(self, play: Play, installed: bool) -> None:
         self.cache_as_earlier_versions_did(play, self.PROGRAM[:5000])
         observed = {"/opt/quorate/flannel/1/flanneld": sha256(self.PROGRAM[:5000])} if installed else {}
-        with pytest.raises(ArtifactError, match=r"a download that lacks its end\. Remove the line"):
+        with pytest.raises(ArtifactError, match=r"a download that is truncated\. Remove the line"):
             play.resolve("node", observed=observed)
         play.lock.write_text("")
         assert play.resolve("node", observed=observed)["flanneld"].digest == sha256(self.PROGRAM)
@@ -491,7 +491,7 @@ class TestFileWithoutDigest:
         path = play.folder / f"copied{self.PATH}"
         path.parent.mkdir(parents=True)
         path.write_bytes(self.PROGRAM[:5000])
-        with pytest.raises(ArtifactError, match="flanneld lacks its end"):
+        with pytest.raises(ArtifactError, match="flanneld is truncated"):
             play.resolve("node", source="directory", directory=str(play.folder / "copied"))
 
     def test_password_of_the_mirror_is_in_no_message(self, play: Play) -> None:
