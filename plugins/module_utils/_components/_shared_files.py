@@ -61,7 +61,7 @@ def keep_chained_plugins(file: _model.File, *, installed: str, record: Mapping[s
     # Earlier releases did not record their plugins. No agent writes their layout.
     if not record and installed == json.dumps(json.loads(installed), indent=4, sort_keys=True):
         return file
-    own_types = record["plugins"] if record else wanted_types[:1]
+    own_types = record["plugins"] if record else wanted_types
     # Then an unknown plugin may be a misspelt one of the collection.
     if not set(own_types) <= set(installed_types):
         return file

@@ -83,6 +83,11 @@ def test_new_cni_configuration(installed: str, is_recorded: bool, kept: list[Any
     assert json.loads(written.content)["plugins"] == [FLANNEL, *kept]
 
 
+def test_misspelt_plugin_is_repaired_on_a_node_of_an_earlier_release() -> None:
+    saved_by_an_editor = CNI.content.replace("portmap", "portmop") + "\n"
+    assert _shared_files.keep_chained_plugins(CNI, installed=saved_by_an_editor, record=None) == CNI
+
+
 def test_chained_plugin_survives_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     path = tmp_path / "cni"
     for module in (_apply, _shared_files):
