@@ -43,6 +43,7 @@ NEXT_SIGNING_KEY = "service_account/next.key"
 FORMER_SIGNING_KEY = "service_account/former.key"
 ENCRYPTION_KEYS = "encryption/keys.json"
 FORMER_ENCRYPTION_KEYS = "encryption/former.json"
+PROGRESS_FILE = "rotation.json"
 TOKEN_KEY = "pools/token.key"
 """The tokens of pools are derived from it."""
 

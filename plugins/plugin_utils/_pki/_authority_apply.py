@@ -261,6 +261,11 @@ class AuthorityMaker:
 
     def _replace_lost_signing_key(self) -> None:
         """Trust the new key before it is written, so that an interrupted run leaves none whose tokens are rejected."""
+        # The lost key stays trusted until rotate_keys drops it. With this entry, status says so.
+        progress = json.loads(self._store.read(_authority.PROGRESS_FILE) or b"{}")
+        if progress.get("service_account") != "add":
+            progress["service_account"] = "use"
+        self.write(_authority.PROGRESS_FILE, json.dumps(progress, indent=1).encode() + b"\n")
         key = _x509.make_key(self._settings.key_type)
         trusted = self._store.read_service_account_public_keys() + _x509.dump_public_key(key.public_key())
         self.write(_authority.SIGNING_TRUSTED, trusted.encode())

@@ -37,6 +37,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority
     NEXT_CERTIFICATE,
     NEXT_KEY,
     NEXT_SIGNING_KEY,
+    PROGRESS_FILE,
     SIGNING_KEY,
     SIGNING_TRUSTED,
     TRUSTED,
@@ -54,7 +55,6 @@ SERVICE_ACCOUNT = "service_account"
 ENCRYPTION = "encryption"
 NAMES = (*_model.ALL_AUTHORITIES, SERVICE_ACCOUNT, ENCRYPTION)
 
-PROGRESS_FILE = "rotation.json"
 PEM_END = "-----END PUBLIC KEY-----\n"
 
 

@@ -31,7 +31,7 @@ def test_each_stage_of_a_rotation_is_newer_than_those_before(name):
 def test_copy_from_the_middle_of_a_rotation_is_older_also_without_its_progress():
     used = keys.rotated(keys.made(), "etcd", stages=[_rotation.ADD, _rotation.USE])
     done = keys.rotated(used, "etcd", stages=[_rotation.DROP])
-    assert behind(keys.without(used, _rotation.PROGRESS_FILE), done)
+    assert behind(keys.without(used, _authority.PROGRESS_FILE), done)
 
 
 def test_signing_key_of_two_rotations_ago_needs_what_the_remote_has_seen():
@@ -61,7 +61,7 @@ def test_what_users_and_repairs_do_on_purpose_is_not_older():
     done = keys.rotated(keys.made(), "kubernetes", "encryption")
     put_back = json.dumps(json.loads(done[KEYS]) + json.loads(done[FORMER])).encode()
     assert behind({**done, KEYS: put_back}, done) == []
-    assert behind({**done, _rotation.PROGRESS_FILE: b'{"kubernetes": "use"}'}, done) == []
+    assert behind({**done, _authority.PROGRESS_FILE: b'{"kubernetes": "use"}'}, done) == []
     assert behind(keys.without(done, FORMER, "kubernetes/former.key"), done) == []
     assert behind(done, {**done, "etcd/next.crt": keys.made("other")["etcd/ca.crt"]}) == []
 

@@ -101,6 +101,18 @@ def test_next_stage_is_determined_from_the_files(name: str, directory: Directory
     assert directory.rotation().find_next_stage(name) == ADD
 
 
+def test_lost_signing_key_is_in_rotation_until_it_is_dropped(directory: Directory) -> None:
+    lost = directory.store().read_service_account_public_keys()
+    (directory.path / _authority.SIGNING_KEY).unlink()
+    _authority_apply.AuthorityMaker(directory.store(), SETTINGS).carry_out()
+    both = directory.store().read_service_account_public_keys()
+    assert _rotation.read_unfinished(directory.store()) == {SERVICE_ACCOUNT: USE}
+    directory.rotation().carry_out([SERVICE_ACCOUNT], DROP)
+    directory.rotation().end([SERVICE_ACCOUNT])
+    assert lost + directory.store().read_service_account_public_keys() == both
+    assert not _rotation.read_unfinished(directory.store())
+
+
 def test_next_rotation_starts_only_after_the_last_one_has_ended(directory: Directory) -> None:
     for stage in STAGES:
         directory.rotation().carry_out(["etcd"], stage)

@@ -106,7 +106,7 @@ def test_pki_may_be_only_one_stage_ahead_of_most_masters(pki, name, has_progress
     for stage in _rotation.STAGES:
         rotation(pki).carry_out([name], stage)
         if not has_progress:
-            (pki / _rotation.PROGRESS_FILE).unlink()
+            (pki / _authority.PROGRESS_FILE).unlink()
         current = masters(pki)
         assert kinds(pki, current) == kinds(pki, history[-1]) == []
         for earlier in history[:-1]:
@@ -124,9 +124,9 @@ def test_copy_that_trusts_a_dropped_key_is_refused_whatever_its_progress_says(pk
     rotation(pki).carry_out([name], _rotation.DROP)
     said = masters(pki)
     for copy in copies:
-        (copy / _rotation.PROGRESS_FILE).unlink()
+        (copy / _authority.PROGRESS_FILE).unlink()
         assert set(kinds(copy, said)) - {Kind.OTHER_POOL_KEYS} == {Kind.OLDER_KEYS}
-        shutil.copy(pki / _rotation.PROGRESS_FILE, copy)
+        shutil.copy(pki / _authority.PROGRESS_FILE, copy)
         assert set(kinds(copy, said)) - {Kind.OTHER_POOL_KEYS} == {Kind.OLDER_KEYS}
 
 
