@@ -86,7 +86,7 @@ def test_registered_result_may_come_from_any_host() -> None:
 
 
 def test_node_is_found_under_its_name_in_kubernetes() -> None:
-    topology = {**TOPOLOGY, "hosts": {"m1": {}, "Worker_1": {}}}
+    topology = {**TOPOLOGY, "hosts": {"m1": {"kinds": ["master"]}, "Worker_1": {"kinds": ["worker"]}}}
     cluster = {
         "servers": {},
         "nodes": [{"name": "worker-1", "version": "v1.36.4", "ready": False, "reason": "NetworkNotReady"}],
