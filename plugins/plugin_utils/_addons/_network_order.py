@@ -29,7 +29,8 @@ def put_network_first(
         if addon.name in first:
             first.update(addon.needs)
 
-    early, late = [], []
+    early = []
+    late = []
     pending = set(network)
     for addon in addons:
         if addon.name in network:
