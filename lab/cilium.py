@@ -8,14 +8,12 @@ It lacks Envoy, which is not written in Go.
 
 from __future__ import annotations
 
-import contextlib
-import sys
 import tempfile
 from pathlib import Path
 
 from . import golang, layers, paths, platform
 from .archive import ROOT, USUAL_PATH, Image, docker_archive
-from .process import LabError, locked, run_long
+from .process import locked, print_built_path, run_long
 
 MODULE = "github.com/cilium/cilium"
 VERSION = "1.20.6"
@@ -87,9 +85,4 @@ def _build_programs(cache: paths.Cache, sources: Path, folder: Path) -> dict[str
 
 
 if __name__ == "__main__":
-    try:
-        with contextlib.redirect_stdout(sys.stderr):
-            built = ensure(paths.cache())
-    except LabError as error:
-        sys.exit(f"lab: {error}")
-    print(built)
+    print_built_path(lambda: ensure(paths.cache()))

@@ -5,13 +5,11 @@
 
 from __future__ import annotations
 
-import contextlib
 import shutil
-import sys
 from pathlib import Path
 
 from . import golang, paths, platform
-from .process import LabError, locked, run_long
+from .process import locked, print_built_path, run_long
 
 PACKAGE = "kubernetes-helm>=4.2,<5"
 MODULE = "helm.sh/helm/v4/cmd/helm@v4.3.2"
@@ -57,9 +55,4 @@ def install(cache: paths.Cache) -> Path:
 
 
 if __name__ == "__main__":
-    try:
-        with contextlib.redirect_stdout(sys.stderr):
-            installed = install(paths.cache())
-    except LabError as error:
-        sys.exit(f"lab: {error}")
-    print(installed)
+    print_built_path(lambda: install(paths.cache()))

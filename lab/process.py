@@ -10,8 +10,9 @@ import fcntl
 import os
 import shlex
 import subprocess
+import sys
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 STATUS_INTERVAL = 20.0
@@ -24,6 +25,16 @@ class LabError(Exception):
 def print_status(text: str) -> None:
     """Print a line immediately, even if the output is a pipe."""
     print(text, flush=True)
+
+
+def print_built_path(build: Callable[[], Path]) -> None:
+    """Run a build as a command whose only output is the path of its result. Progress and errors go to stderr."""
+    try:
+        with contextlib.redirect_stdout(sys.stderr):
+            path = build()
+    except LabError as error:
+        sys.exit(f"lab: {error}")
+    print(path)
 
 
 def as_root(command: Sequence[str]) -> list[str]:
