@@ -32,5 +32,5 @@ class ActionModule(_api.ApiAction):
                 name = str(_model.parse_identity(entry))
                 self.notes.add(kind="object", name=name, action="delete", host=_journal.CLUSTER)
         if self._task.diff and isinstance(result.get("diff"), list):
-            result["diff"] = _object_diff.shorten_module_diff(result["diff"], is_verbose=bool(self._display.verbosity))
+            result["diff"] = _object_diff.shorten_module_diff(result["diff"], is_verbose=self.is_verbose)
         return result

@@ -379,7 +379,7 @@ class _Release:
         warnings = [text for text in dict.fromkeys(texts) if text]
         if not warnings:
             return
-        if len(warnings) > MAX_SHOWN_WARNINGS and not self._action._display.verbosity:
+        if len(warnings) > MAX_SHOWN_WARNINGS and not self._action.is_verbose:
             warnings[MAX_SHOWN_WARNINGS:] = [f"Add -v to see {len(warnings) - MAX_SHOWN_WARNINGS} more warnings"]
         mask = self._build_mask()
         for text in warnings:
@@ -477,7 +477,7 @@ class _Release:
             details=details,
             host=_journal.CLUSTER,
         )
-        lines = _object_diff.format_changes(changes, is_verbose=bool(self._action._display.verbosity))
+        lines = _object_diff.format_changes(changes, is_verbose=self._action.is_verbose)
         self.result = {
             "changed": True,
             "plan": details,

@@ -129,7 +129,7 @@ class ActionModule(_api.ApiAction):
             )
         # Users may read the diff of their own tasks from the result.
         if self._task.diff and isinstance(result.get("diff"), list) and self.is_task_of_collection(task_vars):
-            result["diff"] = _object_diff.shorten_module_diff(result["diff"], is_verbose=bool(self._display.verbosity))
+            result["diff"] = _object_diff.shorten_module_diff(result["diff"], is_verbose=self.is_verbose)
         return result
 
     def _apply(self, objects: list[Manifest], task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -276,14 +276,13 @@ class Manifests:
         self.warnings: dict[_manifests_plan.ObjectIdentity, str] = {}
         self._manager = manager
         self._replace = replace
-        self._jobs_once = jobs_once
+        self._jobs = _expiring_jobs.ExpiringJobs(client, manager=manager, enabled=jobs_once)
         portable_objects = [
             _manifests_plan.strip_export_metadata(manifest) for manifest in _manifests_plan.require_identities(objects)
         ]
         self._objects = _manifests_plan.sort_by_dependencies(portable_objects)
         self._defined = _manifests_plan.find_defined_kinds(self._objects)
         self._live: dict[_manifests_plan.ObjectIdentity, Mapping[str, Any]] = {}
-        self._expired_jobs: dict[_manifests_plan.ObjectIdentity, Mapping[str, Any]] = {}
 
     def plan_present(self, *, after_changes: bool = False) -> list[_manifests_plan.ObjectStep]:
         """Plan all objects with a dry run. Collect everything that the API server rejects in one error."""
@@ -302,10 +301,7 @@ class Manifests:
                 rejected.append(f"{_manifests_plan.identify(wanted)}: {cause}")
         if rejected:
             raise _client.KubernetesError("Nothing was changed, because the API server refuses: " + "; ".join(rejected))
-        # A Job may have to complete a new object, such as a webhook configuration with its CA.
-        if any(step.action == _manifests_plan.CREATE and step.identity.kind != "Job" for step in steps):
-            return [self._repeat_expired_job(step) for step in steps]
-        return steps
+        return self._jobs.plan_repeats(steps)
 
     def plan_absent(self) -> list[_manifests_plan.ObjectStep]:
         """Plan to delete the objects in reverse order.
@@ -340,34 +336,19 @@ class Manifests:
             done.append(f"{step.identity} {step.action}")
 
     def settle_jobs(self, steps: list[_manifests_plan.ObjectStep]) -> bool:
-        """Give the finished Jobs their TTL, and mark those that must not run again.
-
-        The TTL comes this late because a Job that is gone does not tell whether it has failed.
-        Return whether all have succeeded.
-        """
+        """Settle the Jobs with a TTL, and return whether all have succeeded."""
         have_succeeded = True
         for step in steps:
-            if not step.wanted or not self._runs_once(step.wanted):
-                continue
-            state = _readiness.check_readiness(self._live.pop(step.identity))
-            have_succeeded &= state.ready
-            if not state.ready and not state.terminal:
-                continue
-            if not state.terminal:
-                marker = _expiring_jobs.build_marker(step.wanted)
-                path = _expiring_jobs.build_marker_path(step.identity)
-                self._live[_manifests_plan.identify(marker)] = self._client.apply(path, marker, manager=self._manager)
-            path = self._build_path(step.identity)
-            live = self._client.get(path)
-            if live and not _expiring_jobs.has_ttl(live):
-                self._client.apply(path, step.wanted, manager=self._manager)
+            if step.wanted and self._jobs.runs_once(step.wanted):
+                seen = self._live.pop(step.identity)
+                have_succeeded &= self._jobs.settle(step.wanted, seen=seen, path=self._build_path(step.identity))
         return have_succeeded
 
     def remember(self, record: str, objects: list[dict[str, Any]]) -> None:
         """Write a record of the wanted objects and their current state."""
         digest = _object_record.compute_wanted_digest(objects, manager=self._manager)
         live_objects = {}
-        for name, live in self._live.items():
+        for name, live in (self._live | self._jobs.markers).items():
             collection_path = self._build_path(name).rpartition("/")[0]
             live_objects[collection_path, name.name] = live
         _object_record.write_record(record, wanted=digest, manager=self._manager, objects=live_objects)
@@ -407,37 +388,22 @@ class Manifests:
                     count += 1
         return count
 
-    def _runs_once(self, wanted: Mapping[str, Any]) -> bool:
-        return self._jobs_once and _expiring_jobs.has_ttl(wanted)
-
-    def _repeat_expired_job(self, step: _manifests_plan.ObjectStep) -> _manifests_plan.ObjectStep:
-        job = self._expired_jobs.get(step.identity)
-        return _manifests_plan.plan_present(job, live=None, result=None, manager=self._manager) if job else step
-
-    def _find_marker(self, job: Mapping[str, Any]) -> Optional[Mapping[str, Any]]:
-        """Return the marker which says that this Job has run."""
-        marker = self._client.get(_expiring_jobs.build_marker_path(_manifests_plan.identify(job)))
-        return marker if marker and marker.get("data") == _expiring_jobs.build_marker(job)["data"] else None
-
     def _plan_object(self, wanted: Mapping[str, Any], new_namespaces: set[str]) -> _manifests_plan.ObjectStep:
         name = _manifests_plan.identify(wanted)
         live = None
         result = None
         if self._client.find_resource(name.api_version, name.kind) and name.namespace not in new_namespaces:
             live = self._client.get(self._build_path(name))
-            marker = self._find_marker(wanted) if live is None and self._runs_once(wanted) else None
-            if marker:
-                self._live[_manifests_plan.identify(marker)] = marker
-                self._expired_jobs[name] = wanted
+            if live is None and self._jobs.check_expired(wanted):
                 return _manifests_plan.ObjectStep(name, _manifests_plan.UNCHANGED)
             if live is not None:
                 self._live[name] = live
                 if name.name in self._shared and not _manifests_plan.list_owned_fields(live, self._manager):
                     self.warnings[name] = "somebody else has installed it, so it stays as it is."
                     return _manifests_plan.ObjectStep(name, _manifests_plan.UNCHANGED)
-            awaits_ttl = live is not None and self._runs_once(wanted) and _expiring_jobs.awaits_ttl(live)
+            awaits_ttl = live is not None and self._jobs.awaits_ttl(wanted, live)
             try:
-                result = self._dry_run(name, _expiring_jobs.remove_ttl(wanted) if awaits_ttl else wanted)
+                result = self._dry_run(name, self._jobs.withhold_ttl(wanted) if awaits_ttl else wanted)
             except _client.KubernetesError as error:
                 if live is None or not _replacement.find_stuck_fields(error, kind=name.kind):
                     raise
@@ -487,10 +453,8 @@ class Manifests:
         if step.action == _manifests_plan.REPLACE:
             copy = _replacement.delete_with_copy(self._client, path, self._live[step.identity])
             self.warnings[step.identity] += f" The former one is in {copy} on {socket.gethostname()}."
-        wanted = step.wanted
-        if self._runs_once(wanted):
-            self._client.delete(_expiring_jobs.build_marker_path(step.identity))
-            wanted = _expiring_jobs.remove_ttl(wanted)
+        self._jobs.delete_marker(step)
+        wanted = self._jobs.withhold_ttl(step.wanted)
         self._live[step.identity] = self._client.apply(path, wanted, manager=self._manager)
         if step.identity.kind == "CustomResourceDefinition":
             _crd_changes.wait_until_served(self._client, path, self._live[step.identity])
@@ -539,16 +503,6 @@ def wait(
         time.sleep(WAIT_POLL_SECONDS)
 
 
-def _refuse_losses(steps: list[_manifests_plan.ObjectStep], *, reducible: Collection[str]) -> None:
-    losses = {}
-    for step in steps:
-        is_guarded = step.identity.kind == _crd_changes.KIND and step.identity.name not in reducible
-        if is_guarded and step.before and step.after and (lost := _crd_changes.find_losses(step.before, step.after)):
-            losses[step.identity.name] = lost
-    if losses:
-        raise _manifests_plan.ManifestError(f"Nothing was changed: {_crd_changes.explain_refusal(losses)}")
-
-
 def _check_pod_security(
     client: _client.Client, steps: list[_manifests_plan.ObjectStep], parameters: Mapping[str, Any]
 ) -> list[str]:
@@ -594,7 +548,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     client.wait_ready(0 if check_mode else START_SECONDS)
     after_changes = check_mode and parameters["after_changes"]
     steps = manifests.plan_present(after_changes=after_changes) if present else manifests.plan_absent()
-    _refuse_losses(steps, reducible=parameters["reducible"])
+    _crd_changes.refuse_losses(steps, reducible=parameters["reducible"])
     warnings = _check_pod_security(client, steps, parameters)
     pending = _manifests_plan.PendingObjects()
     seconds, is_last_call = _client.read_wait_part(parameters)

@@ -8,11 +8,11 @@ The API server accepts a schema with fewer fields. It then hides them in all obj
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
 
 KIND = "CustomResourceDefinition"
 MAX_SHOWN_LOSSES = 3
@@ -48,6 +48,17 @@ def explain_refusal(losses: Mapping[str, Sequence[str]]) -> str:
         f"{'. '.join(causes)}. Objects would lose what they have stored there. If the cluster has a newer CRD, "
         f"use that. To accept the loss, make a backup, and run again with -e addons_remove={','.join(losses)}"
     )
+
+
+def refuse_losses(steps: Iterable[_manifests_plan.ObjectStep], *, reducible: Collection[str]) -> None:
+    """Refuse a plan in which a definition loses something, unless C(reducible) has its name."""
+    losses = {}
+    for step in steps:
+        is_guarded = step.identity.kind == KIND and step.identity.name not in reducible
+        if is_guarded and step.before and step.after and (lost := find_losses(step.before, step.after)):
+            losses[step.identity.name] = lost
+    if losses:
+        raise _manifests_plan.ManifestError(f"Nothing was changed: {explain_refusal(losses)}")
 
 
 def wait_until_served(client: _client.Client, path: _client.ApiPath, definition: Mapping[str, Any]) -> None:

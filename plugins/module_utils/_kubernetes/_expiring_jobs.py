@@ -10,38 +10,99 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
     ObjectIdentity,
+    ObjectStep,
     identify,
 )
 
 _TTL = "ttlSecondsAfterFinished"
 
 
-def has_ttl(manifest: Mapping[str, Any]) -> bool:
-    spec = manifest.get("spec")
-    is_job = (manifest["apiVersion"], manifest["kind"]) == ("batch/v1", "Job")
-    return is_job and isinstance(spec, Mapping) and spec.get(_TTL) is not None
+class ExpiringJobs:
+    """The Jobs with a TTL among the objects of one task. C(markers) has the markers of those that have succeeded.
 
+    A Job gets its TTL only after it has finished, because one that is gone does not tell whether it has failed.
+    """
 
-def awaits_ttl(live: Mapping[str, Any]) -> bool:
-    """Return whether a Job lacks its TTL only because no run has seen it succeed. That is no difference."""
-    return not has_ttl(live) and not _readiness.check_readiness(live).terminal
+    def __init__(self, client: _client.Client, *, manager: str, enabled: bool) -> None:
+        self._client = client
+        self._manager = manager
+        self._enabled = enabled
+        self._expired: dict[ObjectIdentity, Mapping[str, Any]] = {}
+        self.markers: dict[ObjectIdentity, Mapping[str, Any]] = {}
 
+    def runs_once(self, wanted: Mapping[str, Any]) -> bool:
+        return self._enabled and _has_ttl(wanted)
 
-def remove_ttl(job: Mapping[str, Any]) -> Mapping[str, Any]:
-    return {**job, "spec": {key: value for key, value in job["spec"].items() if key != _TTL}}
+    def check_expired(self, missing: Mapping[str, Any]) -> bool:
+        """Return whether a missing object is a Job that has succeeded, and note it if so."""
+        if not self.runs_once(missing):
+            return False
+        marker = self._client.get(build_marker_path(identify(missing)))
+        if not marker or marker.get("data") != _build_marker(missing)["data"]:
+            return False
+        self.markers[identify(marker)] = marker
+        self._expired[identify(missing)] = missing
+        return True
+
+    def withhold_ttl(self, wanted: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return an object as it is applied at first."""
+        if not self.runs_once(wanted):
+            return wanted
+        return {**wanted, "spec": {key: value for key, value in wanted["spec"].items() if key != _TTL}}
+
+    def awaits_ttl(self, wanted: Mapping[str, Any], live: Mapping[str, Any]) -> bool:
+        """Return whether a Job lacks its TTL only because no run has seen it succeed. That is no difference."""
+        return self.runs_once(wanted) and not _has_ttl(live) and not _readiness.check_readiness(live).terminal
+
+    def plan_repeats(self, steps: Sequence[ObjectStep]) -> list[ObjectStep]:
+        """Return the plan with the expired Jobs, if it creates another object.
+
+        A Job may have to complete that object, such as a webhook configuration with its CA.
+        """
+        if any(step.action == _manifests_plan.CREATE and step.identity.kind != "Job" for step in steps):
+            return [self._plan_repeat(step) for step in steps]
+        return list(steps)
+
+    def delete_marker(self, step: ObjectStep) -> None:
+        """Make a Job due again if this step changes it."""
+        if step.action != _manifests_plan.UNCHANGED and step.wanted and self.runs_once(step.wanted):
+            self._client.delete(build_marker_path(step.identity))
+
+    def settle(self, job: Mapping[str, Any], *, seen: Mapping[str, Any], path: _client.ApiPath) -> bool:
+        """Give a finished Job its TTL, and a successful one its marker. Return whether it has succeeded."""
+        state = _readiness.check_readiness(seen)
+        if not state.ready and not state.terminal:
+            return False
+        if not state.terminal:
+            marker = self._client.apply(build_marker_path(identify(job)), _build_marker(job), manager=self._manager)
+            self.markers[identify(marker)] = marker
+        live = self._client.get(path)
+        if live and not _has_ttl(live):
+            self._client.apply(path, job, manager=self._manager)
+        return state.ready
+
+    def _plan_repeat(self, step: ObjectStep) -> ObjectStep:
+        job = self._expired.get(step.identity)
+        return _manifests_plan.plan_present(job, live=None, result=None, manager=self._manager) if job else step
 
 
 def build_marker_path(job: ObjectIdentity) -> _client.ApiPath:
     return _client.CONFIG_MAPS.path(name=_name_marker(job), namespace=job.namespace or "default")
 
 
-def build_marker(job: Mapping[str, Any]) -> dict[str, Any]:
+def _has_ttl(manifest: Mapping[str, Any]) -> bool:
+    spec = manifest.get("spec")
+    is_job = (manifest["apiVersion"], manifest["kind"]) == ("batch/v1", "Job")
+    return is_job and isinstance(spec, Mapping) and spec.get(_TTL) is not None
+
+
+def _build_marker(job: Mapping[str, Any]) -> dict[str, Any]:
     identity = identify(job)
     return {
         "apiVersion": "v1",

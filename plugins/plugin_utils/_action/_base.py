@@ -89,6 +89,11 @@ class Action(ActionBase):
         other.notes = self.notes
         return other.perform(task_vars)
 
+    @property
+    def is_verbose(self) -> bool:
+        """Whether the user has asked for complete output with -v."""
+        return bool(self._display.verbosity)
+
     def is_task_of_collection(self, task_vars: Mapping[str, Any]) -> bool:
         return task_vars.get("ansible_collection_name") == "quorate.kubernetes" and not self.notes.task.is_hook
 
@@ -98,7 +103,7 @@ class Action(ActionBase):
             return False
         if not _cluster_topology.find_topology(task_vars) or not _new_hosts.are_known():
             return False
-        return not self._display.verbosity
+        return not self.is_verbose
 
     def _describe_task(self, phase: str, task_vars: Mapping[str, Any]) -> _journal.Task:
         module = str(self._task.action).rpartition(".")[2]
