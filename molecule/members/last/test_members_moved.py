@@ -5,9 +5,11 @@ Each test continues from the state that the previous one left.
 
 from __future__ import annotations
 
+import functools
 import re
 import ssl
 from collections.abc import Callable, Mapping
+from contextlib import AbstractContextManager
 from pathlib import Path
 
 import pytest
@@ -24,6 +26,13 @@ from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 pytestmark = pytest.mark.release
 
 MASTERS, ETCD_HOSTS = ["m1", "m2"], ["w1", "e2", "e3"]
+Probing = Callable[..., AbstractContextManager[object]]
+
+
+@pytest.fixture
+def available(api: Api, addresses: Mapping[str, str]) -> Probing:
+    """A function that asserts that the masters serve the API during a `with` block."""
+    return functools.partial(assert_available, api, addresses, servers=MASTERS)
 
 
 @pytest.fixture
@@ -41,13 +50,13 @@ def altered_inventory(inventory: Path, tmp_path: Path) -> Callable[..., Path]:
 
 def test_cluster_grows_to_five_members(
     altered_inventory: Callable[..., Path],
-    api: Api,
+    available: Probing,
     hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
     etcdctl: Callable[..., str],
 ) -> None:
     old_cluster_id = cluster_id(etcdctl, "m1")
-    with assert_available(api, addresses, through="m2", servers=MASTERS):
+    with available(through="m2"):
         assert_ok(run_playbook("site", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)))
     assert member_roles(etcdctl, "e3") == all_voters([*MASTERS, *ETCD_HOSTS])
     assert cluster_id(etcdctl, "w1") == old_cluster_id
@@ -55,11 +64,14 @@ def test_cluster_grows_to_five_members(
 
 
 def test_all_members_are_defragmented(
-    altered_inventory: Callable[..., Path], api: Api, addresses: Mapping[str, str], etcd_client: ssl.SSLContext
+    altered_inventory: Callable[..., Path],
+    available: Probing,
+    addresses: Mapping[str, str],
+    etcd_client: ssl.SSLContext,
 ) -> None:
     inventory = altered_inventory(*MASTERS, *ETCD_HOSTS)
     liveness = liveness_checks(addresses, [*MASTERS, *ETCD_HOSTS], client=etcd_client)
-    with assert_available(api, addresses, through="m2", servers=MASTERS, etcd=liveness):
+    with available(through="m2", etcd=liveness):
         run = assert_ok(
             run_playbook(
                 "maintain_etcd", "--extra-vars=etcd_compact=always etcd_defragment=always", inventory=inventory
@@ -74,7 +86,7 @@ def test_all_members_are_defragmented(
 
 def test_etcd_moves_off_the_masters(
     altered_inventory: Callable[..., Path],
-    api: Api,
+    available: Probing,
     hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
     etcd_client: ssl.SSLContext,
@@ -83,7 +95,7 @@ def test_etcd_moves_off_the_masters(
     old_cluster_id = cluster_id(etcdctl, "m1")
     # Monitor only the members that stay. Both others stop in the end.
     liveness = liveness_checks(addresses, ETCD_HOSTS, client=etcd_client)
-    with assert_available(api, addresses, through="m2", servers=MASTERS, etcd=liveness):
+    with available(through="m2", etcd=liveness):
         assert_ok(
             run_playbook(
                 "remove", "--extra-vars=remove_members=m1,m2", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)
@@ -108,12 +120,12 @@ def test_etcd_moves_off_the_masters(
 
 def test_etcd_moves_back_to_the_masters(
     altered_inventory: Callable[..., Path],
-    api: Api,
+    available: Probing,
     hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
     etcdctl: Callable[..., str],
 ) -> None:
-    with assert_available(api, addresses, through="m2", servers=MASTERS):
+    with available(through="m2"):
         assert_ok(run_playbook("site", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)))
         assert_ok(
             run_playbook(
@@ -133,7 +145,7 @@ def test_removed_hosts_have_no_leftovers(hosts: Mapping[str, Host]) -> None:
 
 def test_spare_replaces_the_member_on_a_failed_master(
     altered_inventory: Callable[..., Path],
-    api: Api,
+    available: Probing,
     hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
     etcdctl: Callable[..., str],
@@ -141,7 +153,7 @@ def test_spare_replaces_the_member_on_a_failed_master(
     old_cluster_id = cluster_id(etcdctl, "m1")
     inventory = altered_inventory("m1", "m2", "w1", spares=("e2",))
     # Load balancers need a second to notice the loss of an API server.
-    with assert_available(api, addresses, through="m1", servers=MASTERS, host_killed=True, retry_seconds=10):
+    with available(through="m1", host_killed=True, retry_seconds=10):
         run_lab_command("kill", "m2")
         run = assert_ok(run_playbook("heal", inventory=inventory))
     assert "etcd is healed: e2 has taken the place of m2" in run.flat_output
@@ -162,13 +174,12 @@ def test_spare_replaces_the_member_on_a_failed_master(
 
 def test_removed_master_has_no_leftovers(
     altered_inventory: Callable[..., Path],
-    api: Api,
+    available: Probing,
     hosts: Mapping[str, Host],
-    addresses: Mapping[str, str],
     kubectl: Callable[..., str],
 ) -> None:
     inventory = altered_inventory("m1", "w1", "e2")
-    with assert_available(api, addresses, through="m1", servers=MASTERS):
+    with available(through="m1"):
         assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=m2", inventory=inventory))
     assert kubectl("get", "nodes", "--output=name").split() == ["node/m1", "node/w1"]
     assert "192.168.77.12" not in run_command(hosts["m1"], "cat /etc/kubernetes/load-balancer/haproxy.cfg")

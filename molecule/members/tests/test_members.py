@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import re
 import ssl
 from collections.abc import Callable, Mapping
+from contextlib import AbstractContextManager
 from pathlib import Path
 
 import pytest
@@ -30,6 +32,7 @@ from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at
 from tests.cluster.workload import is_ready
 
 THREE = ["m1", "m2", "w1"]
+Probing = Callable[..., AbstractContextManager[object]]
 
 
 @pytest.fixture(scope="module")
@@ -44,6 +47,19 @@ def three_members(inventory: Path, tmp_path_factory: pytest.TempPathFactory) -> 
 def liveness(addresses: Mapping[str, str], etcd_client: ssl.SSLContext) -> Mapping[str, HealthCheck]:
     """Liveness checks of the three members."""
     return liveness_checks(addresses, THREE, client=etcd_client)
+
+
+@pytest.fixture
+def other_api(api: Api, addresses: Mapping[str, str]) -> Api:
+    return api.at_server(f"https://{addresses['m2']}:{api.port}")
+
+
+@pytest.fixture
+def available_without_m1(other_api: Api, addresses: Mapping[str, str], liveness: Mapping[str, HealthCheck]) -> Probing:
+    """A function that asserts that m2 serves the API during a `with` block in which m1 is lost."""
+    return functools.partial(
+        assert_available, other_api, addresses, through="w1", servers=["m2"], etcd=liveness, host_killed=True
+    )
 
 
 def test_replaced_etcd_group_bootstraps_no_second_cluster(
@@ -119,22 +135,14 @@ def test_data_directory_stays_on_its_own_disk(
 
 def test_first_host_of_all_groups_is_replaced_by_an_empty_one(
     three_members: Path,
-    api: Api,
     hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
-    liveness: Mapping[str, HealthCheck],
+    available_without_m1: Probing,
     etcdctl: Callable[..., str],
 ) -> None:
     before, old_cluster_id = member_ids(etcdctl, "m2"), cluster_id(etcdctl, "m2")
     ca = (three_members / "pki/etcd/ca.crt").read_bytes()
-    with assert_available(
-        api.at_server(f"https://{addresses['m2']}:{api.port}"),
-        addresses,
-        through="w1",
-        servers=["m2"],
-        etcd=liveness,
-        host_killed=True,
-    ):
+    with available_without_m1():
         run_lab_command("replace", "m1")
         assert_ok(run_playbook("site", inventory=three_members))
     after = member_ids(etcdctl, "m1")
@@ -151,22 +159,13 @@ def etcd_start_times(hosts: Mapping[str, Host], names: list[str]) -> dict[str, s
 
 def test_no_member_is_restarted_or_removed_while_another_is_down(
     three_members: Path,
-    api: Api,
     hosts: Mapping[str, Host],
-    addresses: Mapping[str, str],
-    liveness: Mapping[str, HealthCheck],
+    available_without_m1: Probing,
     etcdctl: Callable[..., str],
 ) -> None:
     before = etcd_start_times(hosts, ["m2", "w1"])
     flags = json.dumps({"etcd_flags": {"snapshot-count": 20000}})
-    with assert_available(
-        api.at_server(f"https://{addresses['m2']}:{api.port}"),
-        addresses,
-        through="w1",
-        servers=["m2"],
-        etcd=liveness,
-        host_killed=True,
-    ):
+    with available_without_m1():
         run_lab_command("kill", "m1")
         change_run = run_playbook("site", f"--extra-vars={flags}", inventory=three_members)
         assert change_run.code != 0
@@ -184,17 +183,14 @@ def test_no_member_is_restarted_or_removed_while_another_is_down(
 
 def test_unreachable_first_host_can_be_removed(
     three_members: Path,
-    api: Api,
+    other_api: Api,
     hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
-    liveness: Mapping[str, HealthCheck],
+    available_without_m1: Probing,
     etcdctl: Callable[..., str],
 ) -> None:
     """The only remaining API server restarts for the new member list, so clients have to retry their requests meanwhile."""
-    other_api = api.at_server(f"https://{addresses['m2']}:{api.port}")
-    with assert_available(
-        other_api, addresses, through="w1", servers=["m2"], etcd=liveness, host_killed=True, retry_seconds=60
-    ):
+    with available_without_m1(retry_seconds=60):
         check_run = assert_ok(
             run_playbook("remove", "--check", "--extra-vars=remove_hosts=m1", inventory=three_members)
         )
