@@ -321,6 +321,7 @@ class Manifests:
 
     def apply(self, steps: list[_manifests_plan.ObjectStep]) -> None:
         """Carry out a plan."""
+        self._jobs.delete_markers(steps)
         done: list[str] = []
         for step in steps:
             if step.action == _manifests_plan.UNCHANGED:
@@ -453,7 +454,6 @@ class Manifests:
         if step.action == _manifests_plan.REPLACE:
             copy = _replacement.delete_with_copy(self._client, path, self._live[step.identity])
             self.warnings[step.identity] += f" The former one is in {copy} on {socket.gethostname()}."
-        self._jobs.delete_marker(step)
         wanted = self._jobs.withhold_ttl(step.wanted)
         self._live[step.identity] = self._client.apply(path, wanted, manager=self._manager)
         if step.identity.kind == "CustomResourceDefinition":

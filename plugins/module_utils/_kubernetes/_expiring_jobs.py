@@ -69,10 +69,11 @@ class ExpiringJobs:
             return [self._plan_repeat(step) for step in steps]
         return list(steps)
 
-    def delete_marker(self, step: ObjectStep) -> None:
-        """Make a Job due again if this step changes it."""
-        if step.action != _manifests_plan.UNCHANGED and step.wanted and self.runs_once(step.wanted):
-            self._client.delete(build_marker_path(step.identity))
+    def delete_markers(self, steps: Sequence[ObjectStep]) -> None:
+        """Make the Jobs of a plan due before its first step. After an interruption, no object may be new any more."""
+        for step in steps:
+            if step.action != _manifests_plan.UNCHANGED and step.wanted and self.runs_once(step.wanted):
+                self._client.delete(build_marker_path(step.identity))
 
     def settle(self, job: Mapping[str, Any], *, seen: Mapping[str, Any], path: _client.ApiPath) -> bool:
         """Give a finished Job its TTL, and a successful one its marker. Return whether it has succeeded."""

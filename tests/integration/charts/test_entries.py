@@ -322,12 +322,12 @@ def test_job_with_a_ttl_runs_until_it_has_succeeded(site):
 def test_job_that_no_run_waits_for_counts_only_once_it_has_succeeded(site):
     objects = [job(ttlSecondsAfterFinished=0)]
 
-    def apply():
+    def apply(*, fails=False):
         for manifest in objects:
             manifest["metadata"]["namespace"] = site.namespace
         result = site.cluster.run_module("manifests", objects=objects, jobs_once=True, wait=False)
-        assert not result.get("failed"), result
-        return result["changed"]
+        assert bool(result.get("failed")) == fails, result
+        return result.get("changed")
 
     site.cluster.create(shop.thing("Namespace", site.namespace))
     query = "?fieldSelector=status.phase%3DPending"
@@ -341,7 +341,13 @@ def test_job_that_no_run_waits_for_counts_only_once_it_has_succeeded(site):
         assert apply() == (phase == "Failed")
         site.cluster.kubectl("wait", "-n", site.namespace, "--for=delete", "job/once")
     assert not apply()
-    objects.append(shop.thing("ConfigMap", "new"))
+    # Each Service passes the dry run. The second one then stops the run, after a new object and before the Job.
+    spec = {"type": "NodePort", "ports": [{"port": 80, "nodePort": 30080}]}
+    objects += [shop.thing("Service", name, spec=spec) for name in ("first", "second")]
+    apply(fails=True)
+    assert set(site.objects("services")) == {"first"}
+    assert not site.cluster.get("-n", site.namespace, "job/once")
+    objects.pop()
     assert apply()
     assert site.cluster.get("-n", site.namespace, "job/once")
 
