@@ -46,6 +46,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "extend_timeout": {"type": "bool", "default": False},
     "helm": {"type": "str", "default": "helm"},
     "name": {"type": "str", "required": True},
+    "namespace_managers": {"type": "dict", "default": {}},
     "namespaces": {"type": "list", "elements": "str", "default": []},
     "pki_directory": {"type": "path", "required": True},
     "pki_passphrase": {"type": "str", "default": "", "no_log": True},
@@ -368,7 +369,9 @@ class _Release:
         objects = [*rendering.objects, *rendering.hooks]
         levels = _pod_security.read_levels(objects) | self._arguments["pod_security"]
         client = cluster.client if cluster else None
-        check = _pod_security.PodSecurityCheck(client, levels=levels, namespace=self.chart.namespace)
+        check = _pod_security.PodSecurityCheck(
+            client, levels=levels, managers=self._arguments["namespace_managers"], namespace=self.chart.namespace
+        )
         refusals = check.explain_refusals(manifest for manifest in objects if manifest not in before)
         if refusals and cluster:
             raise ChartError(f"{self._build_mask().redact_error(refusals)}.")

@@ -45,6 +45,11 @@ options:
     type: list
     elements: str
     default: []
+  namespace_managers:
+    description:
+      - The field manager of each Namespace that the run applies.
+    type: dict
+    default: {}
   namespaces:
     description: The namespaces that entries of the inventory name. The release may take them over if its templates have them.
     type: list

@@ -109,6 +109,11 @@ options:
       - Internal. The Pod Security levels of the inventory, by namespace.
     type: dict
     default: {}
+  namespace_managers:
+    description:
+      - Internal. The field manager of each Namespace that the run applies.
+    type: dict
+    default: {}
   after_changes:
     description:
       - Internal. In check mode, whether earlier steps would create kinds or namespaces. An object that needs a missing one is then new, and no error.
@@ -242,6 +247,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "jobs_once": {"type": "bool", "default": False},
     "refused_pods": {"type": "str", "choices": ["ignore", "warn", "fail"], "default": "ignore"},
     "pod_security": {"type": "dict", "default": {}},
+    "namespace_managers": {"type": "dict", "default": {}},
     "after_changes": {"type": "bool", "default": False},
     "shared": {"type": "list", "elements": "str", "default": []},
     "lost_nodes": {"type": "bool", "default": False},
@@ -511,7 +517,9 @@ def _check_pod_security(
         return []
     changed = [step.wanted for step in steps if step.wanted and step.action != _manifests_plan.UNCHANGED]
     created = [step.wanted for step in steps if step.wanted and step.action == _manifests_plan.CREATE]
-    check = _pod_security.PodSecurityCheck(client, levels=parameters["pod_security"], namespace="default")
+    check = _pod_security.PodSecurityCheck(
+        client, levels=parameters["pod_security"], managers=parameters["namespace_managers"], namespace="default"
+    )
     refusals = check.explain_refusals(changed)
     if refusals and parameters["refused_pods"] == "fail":
         raise _manifests_plan.ManifestError(f"{refusals}.")

@@ -61,16 +61,25 @@ def advise(namespace: str, level: str = PRIVILEGED) -> str:
 class PodSecurityCheck:
     """Checks objects against the level that their namespace has once the run has applied the inventory."""
 
-    def __init__(self, client: Optional[_client.Client], *, levels: Mapping[str, str], namespace: str) -> None:
+    def __init__(
+        self,
+        client: Optional[_client.Client],
+        *,
+        levels: Mapping[str, str],
+        managers: Mapping[str, str],
+        namespace: str,
+    ) -> None:
         """Prepare a check.
 
         Args:
             client: None if no API server runs yet. Then only the usual needs of node agents are found.
             levels: those of the inventory, by namespace.
+            managers: the field manager of each Namespace that the run applies.
             namespace: that of the objects that name none.
         """
         self._client = client
         self._levels = levels
+        self._managers = managers
         self._namespace = namespace
 
     def explain_refusals(self, objects: Iterable[KubernetesObject]) -> str:
@@ -114,7 +123,9 @@ class PodSecurityCheck:
         if namespace in self._levels:
             return self._levels[namespace]
         live = self._read_namespace(namespace)
-        labelled = read_levels([live]) if live else {}
+        # The inventory has no level, so the run removes a label that only it has set.
+        loses_label = live and _list_level_managers(live) == [self._managers.get(namespace)]
+        labelled = read_levels([live]) if live and not loses_label else {}
         return labelled.get(namespace) or self._levels.get(OTHER_NAMESPACES, BASELINE)
 
     def _find_violation(self, pod: KubernetesObject, namespace: str) -> str:
@@ -135,6 +146,14 @@ class PodSecurityCheck:
                 return f"the level {match[1]} forbids {match[2]}"
         # After any other error, Pod Security has not judged the pod by this level.
         return host_access if error else ""
+
+
+def _list_level_managers(namespace: KubernetesObject) -> list[str]:
+    return [
+        entry.get("manager", "")
+        for entry in _list_mappings(namespace["metadata"], "managedFields")
+        if f"f:{_LABEL_PREFIX}enforce" in _get_mapping(entry, "fieldsV1", "f:metadata", "f:labels")
+    ]
 
 
 def _try_pod(client: _client.Client, pod: KubernetesObject, namespace: str) -> tuple[str, list[str]]:

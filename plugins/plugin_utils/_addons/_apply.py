@@ -75,7 +75,7 @@ class AddonInstaller:
         """Check the manifests of the user against Pod Security, for a cluster that has no API server yet."""
         groups = [self._wanted.objects[addon.name] for addon in addons if addon.manifests]
         for objects in filter(None, [*groups, self._wanted.others]):
-            check = _pod_security.PodSecurityCheck(None, levels=self._pod_security, namespace="default")
+            check = _pod_security.PodSecurityCheck(None, levels=self._levels, managers={}, namespace="default")
             warning = check.explain_refusals(objects) or check.explain_operator(objects)
             if warning:
                 self._action._display.warning(f"{warning}.")
@@ -126,7 +126,7 @@ class AddonInstaller:
     def apply_others(self) -> None:
         """Apply the manifests that belong to no add-on. A run does not promise that their pods start."""
         if self._wanted.others:
-            self.apply(self._wanted.others, record="objects", refused_pods="warn", pod_security=self._pod_security)
+            self.apply(self._wanted.others, record="objects", refused_pods="warn", **self._pod_security_options)
 
     def install(self, addon: Addon, objects: list[Manifest], *, is_healthy: bool) -> None:
         """Apply an add-on, and wait for its health conditions.
@@ -158,8 +158,16 @@ class AddonInstaller:
         return bool(result.get("changed"))
 
     @functools.cached_property
-    def _pod_security(self) -> dict[str, str]:
+    def _levels(self) -> dict[str, str]:
         return self._variables.read_pod_security(self._wanted)
+
+    @functools.cached_property
+    def _pod_security_options(self) -> dict[str, Any]:
+        """What an action needs to tell the level that each namespace has after this run."""
+        defined = map(identify, [*self._wanted.definitions, *self._wanted.others])
+        managers = {identity.name: _model.MANAGER for identity in defined if identity.kind == "Namespace"}
+        managers |= {identify(manifest).name: NAMESPACE_MANAGER for manifest in self._wanted.namespaces}
+        return {"pod_security": self._levels, "namespace_managers": managers}
 
     @functools.cached_property
     def _defined_crds(self) -> list[str]:
@@ -169,7 +177,7 @@ class AddonInstaller:
     def _install_objects(self, addon: Addon, objects: list[Manifest]) -> bool:
         # Masters have always known the objects of CoreDNS under the second name.
         record = f"addon {addon.name}" if addon.is_recorded else "addons"
-        checks = {"refused_pods": "fail", "pod_security": self._pod_security} if addon.manifests else {}
+        checks: dict[str, Any] = {"refused_pods": "fail", **self._pod_security_options} if addon.manifests else {}
         changed = self.apply(
             objects, addon=addon, record=record, lost_nodes=addon.is_recorded, replace=bool(addon.template), **checks
         )
@@ -204,7 +212,7 @@ class AddonInstaller:
             "after_changes": self._may_lack_kinds(),
             "after_removals": self._has_removed,
             "extend_timeout": not addon.timeout,
-            "pod_security": self._pod_security,
+            **self._pod_security_options,
             "reducible": self._variables.read_confirmed(),
             "defined": self._defined_crds,
             "namespaces": [other.namespace for other in self._wanted.addons if other.namespace],

@@ -195,6 +195,16 @@ def test_refused_pods_stop_only_their_add_on_until_it_has_a_level(site):
     assert ENFORCE not in site.read_labels()
 
 
+def test_preview_counts_only_a_level_that_stays(site):
+    site.apply({"plain": note("plain", pod_security="privileged")})
+    entries = {"plain": {"objects": [agent("plain")]}, "shop": chart(agent("charted"))}
+    assert site.apply(entries, "--check", fails=True)["msg"].count("hostPID") == 2
+    namespace = shop.thing("Namespace", site.namespace)
+    namespace["metadata"]["labels"] = {ENFORCE: "privileged"}
+    site.cluster.kubectl("apply", "--server-side", "--validate=false", "-f", "-", stdin=json.dumps(namespace))
+    site.apply(entries, "--check")
+
+
 def test_preview_of_a_new_cluster_names_the_level(new):
     assert "pod_security: privileged" in " ".join(new.run({"objects": [agent("agent")]}, check=True)["output"].split())
 
