@@ -99,10 +99,6 @@ class ActionModule(_base.LocalAction):
         return {**release.result, "failed": True, "msg": f"Release {release.chart.title}: {failure}"}
 
 
-def _describe_definitions(definitions: _crds.DefinitionPlan) -> list[tuple[str, list[str]]]:
-    return [(f"{verb} {to_one_line(_objects.describe(item))}", []) for verb, item in definitions.to_apply]
-
-
 class _Release:
     """Brings one Helm release into the state of the task. C(result) has what has changed so far."""
 
@@ -211,7 +207,7 @@ class _Release:
         self._warn([definitions.explain_refusal(), *definitions.warnings])
         if definitions.to_apply:
             headline = f"chart {last.chart} (only its directory crds)"
-            self._report_change("upgrade", headline, _describe_definitions(definitions), content=source.digest)
+            self._report_change("upgrade", headline, [], content=source.digest, definitions=definitions.describe())
         if self._changes_cluster:
             cluster.apply_definitions(manifest for _verb, manifest in definitions.to_apply)
             if not definitions.refused:
@@ -459,24 +455,33 @@ class _Release:
             changes.append((f"run the hook {hook_name}", []))
         if rendering.postponed:
             changes = [("its objects are not known yet", [])]
-        changes += _describe_definitions(definitions)
         # The inputs, because templates may generate random values. A plan file has only a keyed digest of them.
         content = [wanted.content.digest, wanted.values]
-        self._report_change(self._history.action, headline, changes, content=content)
+        self._report_change(
+            self._history.action, headline, changes, content=content, definitions=definitions.describe()
+        )
 
     def _report_change(
-        self, action: str, headline: str, changes: Sequence[tuple[str, Sequence[str]]], *, content: Any
+        self,
+        action: str,
+        headline: str,
+        changes: Sequence[tuple[str, Sequence[str]]],
+        *,
+        content: Any,
+        definitions: Sequence[str] = (),
     ) -> None:
         """Add a change of the release to the journal, and to the result of the task."""
         notes = self._action.notes
         headline = to_one_line(headline)
+        # First, so that the plan of a large chart still names them.
+        changes = [*((line, []) for line in definitions), *changes]
         descriptions = [what for what, _diff_lines in changes]
         details = [headline, *descriptions][: _base.MAX_DETAILS]
         notes.add(
             kind="release",
             name=self.chart.title,
             action=action,
-            content=[content, self._history.number],
+            content=[content, self._history.number, *definitions],
             details=details,
             host=_journal.CLUSTER,
         )

@@ -13,7 +13,7 @@ import dataclasses
 from collections.abc import Collection, Iterable, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes, _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import KubernetesObject
@@ -34,6 +34,10 @@ class DefinitionPlan:
     warnings: list[str] = dataclasses.field(default_factory=list)
     refused: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     is_skippable: bool = False
+
+    def describe(self) -> list[str]:
+        """Return a line for each object that is applied. The cluster and addons_remove decide which these are."""
+        return [f"{verb} {to_one_line(_objects.describe(manifest))}" for verb, manifest in self.to_apply]
 
     def explain_refusal(self) -> str:
         """Return the error for the refused losses; empty if there are none."""

@@ -36,6 +36,15 @@ class ActionModule(ActionBase):
         _run_folder.write(_run_plan.FILE, plan)
         return {}
 """
+# What a plan file signs.
+DIGESTS_ACTION = """
+from ansible.plugins.action import ActionBase
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        return {"digests": [change.content for change in _journal.read_changes(phase=_journal.PREVIEW)]}
+"""
 
 
 class Site(ControlNode):
@@ -389,6 +398,19 @@ def test_skipped_definition_is_applied_to_the_unchanged_release(site, fields):
     assert site.run(reducible=[] if is_newer else [name])["changed"]
     assert read_fields() == set(fields)
     assert site.statuses() == ["deployed"]
+
+
+def test_plan_differs_if_a_confirmation_adds_a_definition(site):
+    site.cluster.create(site.definition("size", "colour"))
+    site.write("shop/crds/all.yaml", yaml.safe_dump(site.definition("size")))
+    site.write("action_plugins/digests.py", DIGESTS_ACTION)
+    site.variables["__cluster_phase"] = "preview"
+
+    def preview(*reducible):
+        site.run(reducible=list(reducible), then=[{"digests": {}}])
+        return json.loads((site.folder / "result").read_text().splitlines()[-1])["digests"]
+
+    assert preview() == preview("others.example.com") != preview(f"carts.{site.namespace}.example.com")
 
 
 def test_chart_that_only_the_server_can_render_is_checked_too(site):
