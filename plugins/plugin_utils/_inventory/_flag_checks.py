@@ -134,7 +134,7 @@ def check_pool(inventory: Inventory, variables: Mapping[str, Any]) -> Iterator[M
     for what, remedy in errors:
         yield Mistake(what, remedy, is_error=True)
     # Machines join with these, so pools that have them keep working.
-    for what, remedy in (*_check_domain(machine), *_check_ignored_flags(machine)):
+    for what, remedy in (*_check_domain(machine), *_check_ignored_flags(machine), *_check_pool_provider_id(machine)):
         yield Mistake(what, remedy)
 
 
@@ -188,6 +188,18 @@ def _check_ignored_flags(host: _HostSettings) -> Findings:
                 f"{show(name)} in {variable} has no effect, because the component has a configuration file",
                 f"Use {variable.removesuffix('flags')}config",
             )
+
+
+def _check_pool_provider_id(machine: _HostSettings) -> Findings:
+    """Report a provider ID. kubelet sets it only in a Node that it creates, and the approver creates those of pools."""
+    config = "workers_kubelet_config"
+    provider_id = machine.get_flags(KUBELET).get("provider-id") or machine.get_config(config, "providerID")
+    if provider_id:
+        yield (
+            f"{KUBELET} or {config} gives its machines the provider ID {show(provider_id)}, "
+            "but only a cloud controller manager can set that of their Nodes",
+            "Move it to the host_vars of the host that it identifies, or remove it",
+        )
 
 
 def _check_hidden_paths(host: _HostSettings, role_prefixes: tuple[str, ...]) -> Findings:

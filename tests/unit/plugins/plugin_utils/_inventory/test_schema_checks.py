@@ -134,6 +134,14 @@ def test_pools_get_the_checks_of_workers() -> None:
     assert warning.startswith("pool web")
 
 
+@pytest.mark.parametrize("variables", [{FLAGS: {"provider-id": "cloud://m1"}}, {CONFIG: {"providerID": "cloud://m1"}}])
+def test_pool_with_a_provider_id_gets_a_warning(variables: dict[str, Any]) -> None:
+    errors, [warning] = check({}, pools={"web": variables, "batch": {}})
+    assert errors == []
+    assert warning.startswith("pool web")
+    assert "cloud://m1" in warning
+
+
 def test_no_schema_is_loaded_without_settings() -> None:
     _schema.load.cache_clear()
     check({CONFIG: {}})
