@@ -80,6 +80,13 @@ def first_api():
     return connect(FIRST_CONTROL_NODE / "admin.kubeconfig")
 
 
+def assert_chart_is_installed(api):
+    namespace = "/api/v1/namespaces/notes"
+    assert api.get(f"{namespace}/configmaps/note")["data"] == {"text": "from the chart"}
+    assert api.get(namespace)["metadata"]["labels"]["pod-security.kubernetes.io/enforce"] == "restricted"
+    assert api.request("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/notes.example.com").status == 200
+
+
 def ready_nodes(api):
     return {
         node["metadata"]["name"]
@@ -168,7 +175,8 @@ def test_site_builds_the_cluster(inventory, variables, assert_events_are_separat
     set_token_version(FIRST_CONTROL_NODE, 1)
     with edit(FIRST_CONTROL_NODE / SETTINGS) as settings:
         settings["addons_extra"]["note"] = {
-            "objects": [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "note"}}]
+            "objects": [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "note"}}],
+            "namespace": "notes",
         }
     run(FIRST_CONTROL_NODE, "site")
     api = first_api()
@@ -220,7 +228,7 @@ def test_approved_plan_replaces_the_token_and_an_add_on(inventory, first_token, 
     assert status_of(holder) == 200
     run(FIRST_CONTROL_NODE, "site", "-e", f"cluster_plan_approved={plan}")
     assert status_of(holder) == 401
-    assert first_api().get(f"{CONFIG_MAPS}/note")["data"] == {"text": "from the chart"}
+    assert_chart_is_installed(first_api())
 
 
 def test_rotation_keeps_the_api_and_ends_with_a_backup(available, assert_secret_has_current_key):
@@ -308,7 +316,7 @@ def test_checkout_without_the_chart_does_not_uninstall_it(tmp_path):
         del settings["addons_extra"]
     refused = assert_unchanged(run_playbook("site", inventory=folder))
     assert (refused.code, "addons_remove=note" in refused.flat_output) == (2, True), refused.last_lines
-    assert first_api().get(f"{CONFIG_MAPS}/note")["data"] == {"text": "from the chart"}
+    assert_chart_is_installed(first_api())
 
 
 def test_cluster_comes_back_without_its_masters_and_control_node(inventory, current_key, assert_secret_has_current_key):

@@ -21,4 +21,6 @@ addons_helm: ~/.cache/quorate/lab/helm/helm
 addons_extra:
   note:
     chart: "{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') }}/chart"
+    namespace: notes
+    pod_security: restricted
     values: {text: from the chart}
