@@ -83,7 +83,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Record it on all hosts
+    - name: Record the adoption on all hosts
       ansible.builtin.import_role:
         name: quorate.kubernetes.adopt
         tasks_from: complete

@@ -50,7 +50,7 @@
 
 - name: Label the nodes, and take over CoreDNS
   import_playbook: stages/finish.yml
-- name: Check that the run has done its plan
+- name: Check that the run has completed its plan
   import_playbook: stages/verify.yml
 
 - name: Finish the adoption

@@ -1,5 +1,5 @@
 ---
-# Gives an adopted or half adopted cluster back to kubeadm, with its current data. Pods keep running. It works until adopt_finish has run.
+# Rolls a fully or partly adopted cluster back to kubeadm, with its current data. Pods keep running. It works until adopt_finish has run.
 # Manual: docs/adopt.md#give-the-cluster-back-to-kubeadm
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
@@ -28,7 +28,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Record it on all hosts
+    - name: Record the adoption on all hosts
       ansible.builtin.import_role:
         name: quorate.kubernetes.adopt
         tasks_from: begin_rollback

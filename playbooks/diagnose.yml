@@ -1,6 +1,6 @@
 ---
 # Writes one archive for a bug report or a colleague: ansible-playbook -i INVENTORY quorate.kubernetes.diagnose
-# It changes nothing, and takes no lock. -e diagnose_hosts=w1,w2 adds the journals of these hosts to those of the hosts in trouble.
+# It changes nothing, and takes no lock. -e diagnose_hosts=w1,w2 adds the journals of these hosts to those of the unhealthy hosts.
 # No host and no step may end the run: the archive says what it lacks.
 # Usual variables: diagnose_hosts, diagnose_lines, diagnose_directory
 # Manual: docs/troubleshooting.md#still-stuck
@@ -29,13 +29,13 @@
       vars: {status_directory: "", status_wait: 0}
       ignore_errors: true  # noqa: ignore-errors - the archive lists the failure
 
-    - name: Choose the hosts in trouble
+    - name: Choose the unhealthy hosts
       ansible.builtin.import_role:
         name: quorate.kubernetes.diagnose
         tasks_from: archive
       vars: {__diagnose_state: chosen}
 
-- name: Read the hosts in trouble
+- name: Read the unhealthy hosts
   hosts: "{{ lookup('quorate.kubernetes.plan', 'diagnosis.read') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

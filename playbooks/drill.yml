@@ -7,7 +7,7 @@
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd, __cluster_purpose: upkeep}
 
-- name: Drill a backup
+- name: Test a backup
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

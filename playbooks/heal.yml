@@ -251,7 +251,7 @@
       # An interrupted run may have restarted it.
       when: "'kube-apiserver' in masters_plan.actions"
 
-- name: Check that the run has done its plan
+- name: Check that the run has completed its plan
   import_playbook: stages/verify.yml
   vars:
     __verify_needs_plan: false

@@ -8,7 +8,7 @@
     __cluster_lock: false
     __cluster_needs: localhost
 
-- name: Write the files of monitoring
+- name: Write the monitoring configuration
   hosts: localhost
   connection: local
   strategy: ansible.builtin.linear

@@ -1,5 +1,5 @@
 ---
-# Reboots the hosts that need it, while the cluster serves: ansible-playbook -i INVENTORY quorate.kubernetes.reboot
+# Reboots the hosts that need it, while the cluster stays available: ansible-playbook -i INVENTORY quorate.kubernetes.reboot
 # -e reboot_upgrade_packages=true upgrades their packages first. -e reboot_all=true reboots all hosts. --check lists the hosts in their order, and why.
 # The run holds the run lock, so the playbook heal does not replace an etcd member meanwhile.
 # Usual variables: reboot_all, reboot_upgrade_packages
@@ -81,7 +81,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Record it on the host
+    - name: Record the pending reboot on the host
       ansible.builtin.include_role:
         name: quorate.kubernetes.reboot
         tasks_from: record
@@ -159,7 +159,7 @@
 - name: Report hosts that failed
   import_playbook: stages/report_failures.yml
 
-- name: Check that the run has done its plan
+- name: Check that the run has completed its plan
   import_playbook: stages/verify.yml
   vars:
     __cluster_observes_reboots: true

@@ -20,7 +20,7 @@
         name: quorate.kubernetes.status
         tasks_from: observe
 
-    - name: Look again until nothing is broken
+    - name: Repeat the checks until nothing is broken
       ansible.builtin.include_role:
         name: quorate.kubernetes.status
         tasks_from: wait

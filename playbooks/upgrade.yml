@@ -37,7 +37,7 @@
 - name: Apply pools, labels and add-ons
   import_playbook: stages/finish.yml
 
-- name: Check that the run has done its plan
+- name: Check that the run has completed its plan
   import_playbook: stages/verify.yml
 - name: Run hooks, write the plan files, and release the run lock
   import_playbook: stages/unlock.yml

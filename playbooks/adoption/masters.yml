@@ -11,7 +11,7 @@
     # A play has no variables of hosts before it has hosts.
     __adopt_first: "{{ hostvars[lookup('quorate.kubernetes.plan', 'cluster.masters') | first] }}"
   tasks:
-    - name: Move each part
+    - name: Move the control plane and etcd in turn
       ansible.builtin.include_role:
         name: quorate.kubernetes.adopt
         tasks_from: move

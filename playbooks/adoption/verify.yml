@@ -9,5 +9,5 @@
   import_playbook: converge.yml
 - name: Report nodes that failed
   import_playbook: ../stages/report_failures.yml
-- name: Check that the run has done its plan
+- name: Check that the run has completed its plan
   import_playbook: ../stages/verify.yml

@@ -4,7 +4,7 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
-    - name: Take the steps of the plan
+    - name: Run the steps of the plan
       ansible.builtin.import_tasks: ../tasks/steps.yml
       vars: {__cluster_stages: [start_nodes], __cluster_mode: in_order}
 

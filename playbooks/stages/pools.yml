@@ -6,6 +6,6 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Take the steps of the plan
+    - name: Run the steps of the plan
       ansible.builtin.import_tasks: ../tasks/steps.yml
       vars: {__cluster_stages: [pools], __cluster_mode: in_order}

@@ -39,7 +39,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Take the steps of the plan
+    - name: Run the steps of the plan
       ansible.builtin.import_tasks: ../tasks/steps.yml
       vars: {__cluster_stages: [fetch], __cluster_mode: own}
 
@@ -65,7 +65,7 @@
       vars:
         __fail_on_lost_connection: true
       block:
-        - name: Take the steps of the plan
+        - name: Run the steps of the plan
           ansible.builtin.import_tasks: ../tasks/steps.yml
           vars: {__cluster_stages: [prepare], __cluster_mode: in_order}
       rescue:

@@ -27,5 +27,5 @@
 - name: Apply pools, labels and add-ons
   import_playbook: finish.yml
 
-- name: Check that the stage has done its plan
+- name: Check that the stage has completed its plan
   import_playbook: verify.yml

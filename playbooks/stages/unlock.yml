@@ -8,7 +8,7 @@
     # The hooks that run here.
     __cluster_hooks: []
   tasks:
-    - name: Take the steps of the plan
+    - name: Run the steps of the plan
       ansible.builtin.import_tasks: ../tasks/steps.yml
       vars: {__cluster_stages: [after_changes], __cluster_mode: once}
 

@@ -1,6 +1,6 @@
 ---
 # Takes the steps that ../files/steps.yml lists for __cluster_stages. The lookup steps describes the values of __cluster_mode.
-- name: Take the steps of the plan
+- name: Run the steps of the plan
   ansible.builtin.include_role:
     name: "{{ __cluster_step.includes.role }}"
     tasks_from: "{{ __cluster_step.includes.tasks }}"

@@ -63,7 +63,7 @@ def _check_fixed_settings(state: _plan.AdoptionState, topology: Topology, hostva
         findings += [PreflightFinding(difference, ERROR, (name,)) for difference in differences]
     errors = _checks.format_findings(findings, ERROR)
     if errors:
-        heading = "these settings have to stay as they were until adopt_finish has run:"
+        heading = "these settings cannot change until adopt_finish has run:"
         raise _plan.AdoptionError("\n".join([heading, *errors]))
 
 
@@ -142,7 +142,7 @@ class ActionModule(_base.LocalAction):
                 raise _plan.AdoptionError(
                     "this step is not confirmed. "
                     "It deletes the CA keys on the masters, and rules out a rollback to kubeadm. "
-                    f"To go on, add -e adopt_confirmed={topology['name']}"
+                    f"To confirm, add -e adopt_confirmed={topology['name']}"
                 )
         except _plan.AdoptionError as error:
             raise _base.Refused(f"Nothing was changed, because {error}") from error

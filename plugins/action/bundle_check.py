@@ -96,7 +96,7 @@ def _find_artifact_problems(files: Mapping[str, str], needs: Sequence[_bundle_ne
             if name not in files:
                 yield f"it lacks {name}"
             elif name in pins and pins[name] != files[name]:
-                yield f"{name} has another checksum than in {lock_file.path}"
+                yield f"{name} does not match its checksum in {lock_file.path}"
 
 
 def _find_chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts) -> Iterator[str]:
@@ -106,7 +106,7 @@ def _find_chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts
         if name not in files:
             yield f"it lacks {name}"
         elif pin not in ("", files[name]):
-            yield f"{name} has another checksum than in the checksum file"
+            yield f"{name} does not match its checksum in the checksum file"
 
 
 def _find_control_node_problems(

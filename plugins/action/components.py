@@ -67,7 +67,7 @@ def _correct_observation(returned: Sections, *, before: Observation, actions: Ma
     """Correct the observation that the module has returned after a change."""
     restarts = dict(returned.get("restarts") or {})
     for name, action in actions.items():
-        # A first start is no restart.
+        # A first start is not a restart.
         if action == _plan.START and before and name not in before["components"]:
             restarts.pop(name, None)
     # A restart can change the Node object and the state of applied objects, so these facts are no longer valid.

@@ -116,7 +116,7 @@ class DiagnosisRun:
         for name in in_use.difference(self._task_vars["ansible_play_hosts_all"]):
             yield "all", "outside of the limit", [name]
         for name in skipped_suspects:
-            yield "journals", "too many hosts are in trouble. Name those that you need in diagnose_hosts", [name]
+            yield "journals", "too many hosts are unhealthy. Name those that you need in diagnose_hosts", [name]
         for name in set(self._arguments["hosts"]) - in_use:
             yield "all", "it is an unused spare or a replaced member", [name]
 

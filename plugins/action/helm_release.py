@@ -331,7 +331,7 @@ class _Release:
         self._history = cluster.read_history()
         if self._history.is_busy(now=time.time()):
             raise ChartError(
-                f"Somebody else's Helm has begun revision {self._history.number}, "
+                f"Another Helm client has started revision {self._history.number}, "
                 "and may still work on it. Wait for it. "
                 f"A run takes the release over when this revision is {_history.FOREIGN_HELM_MINUTES} minutes old."
             )

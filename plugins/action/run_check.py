@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module run_check. It checks that a run has done its plan. No host is contacted."""
+"""Action plugin of the module run_check. It checks that a run has completed its plan. No host is contacted."""
 
 from __future__ import annotations
 
@@ -138,7 +138,7 @@ class ActionModule(_base.LocalAction):
             _check_limit(needs, plan, task_vars)
 
     def _warn_about_repeated_changes(self) -> None:
-        """Something else may change objects and labels at any time, so it is no error if they differ again."""
+        """Something else may change objects and labels at any time, so it is not an error if they differ again."""
         planning_steps = {step.name for step in _steps.list_planning_steps()}
         messages = [
             (change.host, _plan_file.describe_change(vars(change)))

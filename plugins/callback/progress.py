@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: progress
 type: aggregate
-short_description: Print how far a run is, what takes long, and why it has failed
+short_description: Print the progress of a run, its slow tasks, and the cause of a failure
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

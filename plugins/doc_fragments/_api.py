@@ -27,7 +27,7 @@ options:
     type: path
   pki_directory:
     description:
-      - Directory of the authorities on the control node.
+      - Directory of the CAs on the control node.
       - By default the variable C(pki_directory) of the host.
     type: path
   pki_passphrase:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: formatted
-short_description: Insert the fields of a mapping into a text
+short_description: Insert the fields of a mapping into a string
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

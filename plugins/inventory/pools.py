@@ -75,7 +75,7 @@ def _list_pool_nodes(kubeconfig: Path) -> list[dict[str, Any]]:
         return client.list_objects(_client.NODES.path(), query={"labelSelector": _model.POOL})
     except (LookupError, TypeError, ValueError, yaml.YAMLError):
         raise AnsibleParserError(
-            f"{kubeconfig} is no kubeconfig with a client certificate in it. The playbook kubeconfig writes one."
+            f"{kubeconfig} is not a kubeconfig with a client certificate in it. The playbook kubeconfig writes one."
         ) from None
     except (OSError, _host.HostError, _client.KubernetesError) as error:
         raise AnsibleParserError(f"The machines of pools cannot be listed with {kubeconfig}: {error}") from error

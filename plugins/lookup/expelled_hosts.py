@@ -16,7 +16,7 @@ description:
 options:
   _terms:
     description:
-      - Directory of the authorities.
+      - Directory of the CAs.
     type: list
     elements: path
     required: true

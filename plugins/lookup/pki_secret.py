@@ -25,7 +25,7 @@ options:
     required: true
   pki_directory:
     description:
-      - Directory of the authorities on the control node.
+      - Directory of the CAs on the control node.
     type: path
     required: true
   passphrase:

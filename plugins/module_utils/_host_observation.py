@@ -59,7 +59,7 @@ class DirectoryAccess(TypedDict):
     real: str  # its path without links
     options: list[str]  # noexec and ro of its file system
     label: str  # that of SELinux, which it has or would inherit; empty without one
-    broken: str  # is no directory, such as a link to nothing
+    broken: str  # is not a directory, such as a link to nothing
     closed: str  # the user cannot enter it
     unmounted: str  # is in /etc/fstab, but not mounted
 
@@ -313,7 +313,7 @@ class Sections(TypedDict, total=False):
     certificates: dict[str, Certificate]  # by path
     artifacts: dict[str, str]  # the digest of each installed program, by path
     missing_artifacts: list[str]
-    etcd: Etcd | None  # None if the host is no member
+    etcd: Etcd | None  # None if the host is not a member
     node: Node | None  # None without an answer of the API
     pod_network: PodNetwork | None  # None if the host has no subnet
     # The digests of what this master has applied. Each is None if the API has something else.

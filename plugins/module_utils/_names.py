@@ -113,7 +113,7 @@ def check_host_name(name: str) -> str:
         return "means the control node in Ansible and in the playbooks"
     if not HOST.fullmatch(name) or not is_domain(to_node_name(name)):
         return (
-            "is no host name (letters, digits, dashes, underscores and dots, beginning with a letter or digit), but becomes part of paths, "
+            "is not a valid host name (letters, digits, dashes, underscores and dots, beginning with a letter or digit), but becomes part of paths, "
             "certificates and the node's name"
         )
     return ""
@@ -138,14 +138,14 @@ def check_label_key(key: str) -> str:
     """Return why a text is not a valid key of a label or taint; empty if it is."""
     prefix, slash, name = key.rpartition("/")
     if (slash and not is_domain(prefix)) or not QUALIFIED.fullmatch(name):
-        return "is no key (an optional DNS name and a slash, then up to 63 letters, digits, dashes, dots, underscores)"
+        return "is not a valid key (an optional DNS name and a slash, then up to 63 letters, digits, dashes, dots, underscores)"
     return ""
 
 
 def check_label_value(value: str) -> str:
     """Return why a text is not a valid value of a label; empty if it is."""
     if value and not QUALIFIED.fullmatch(value):
-        return "is no value of a label (at most 63 letters, digits, dashes, dots, underscores, letters or digits at both ends)"
+        return "is not a valid label value (at most 63 letters, digits, dashes, dots, underscores, letters or digits at both ends)"
     return ""
 
 
@@ -153,7 +153,9 @@ def check_taint(taint: str) -> str:
     """Return why a text is not a valid taint; empty if it is."""
     match = TAINT.fullmatch(taint)
     if match is None:
-        return "is no taint (KEY:EFFECT or KEY=VALUE:EFFECT; effects are NoSchedule, PreferNoSchedule, NoExecute)"
+        return (
+            "is not a valid taint (KEY:EFFECT or KEY=VALUE:EFFECT; effects are NoSchedule, PreferNoSchedule, NoExecute)"
+        )
     return check_label_key(match["key"]) or check_label_value(match["value"] or "")
 
 

@@ -66,7 +66,7 @@ def parse(text: str) -> Version:
     """Parse a version. A leading v is allowed."""
     match = PATTERN.fullmatch(text[1:] if text.startswith("v") else text)
     if match is None:
-        raise VersionError(f"{text!r} is no version (MAJOR.MINOR.PATCH, such as 1.37.1)")
+        raise VersionError(f"{text!r} is not a version (MAJOR.MINOR.PATCH, such as 1.37.1)")
     return Version(int(match["major"]), int(match["minor"]), int(match["patch"]), match["pre"] or "")
 
 

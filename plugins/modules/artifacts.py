@@ -131,7 +131,7 @@ options:
   refusals:
     description:
       - Deprecated. Use a task with M(ansible.builtin.assert).
-      - If the list is not empty, the task changes nothing and fails with these sentences.
+      - If the list is not empty, the task changes nothing and fails with these messages.
     type: list
     elements: str
     default: []
@@ -338,7 +338,7 @@ def _run(module: _module.HostModule) -> dict[str, Any]:
     params = module.params
     with _files.hold_lock("artifacts"):
         digests = _files.DigestCache(_observe.DIGESTS).load()
-        remedy = "See that this host reaches the mirror, or set artifacts_delivery to push"
+        remedy = "Check that this host reaches the mirror, or set artifacts_delivery to push"
         installer = _apply.ArtifactInstaller(params, digests, open_url=open_url, download_remedy=remedy)
         changed = False
         try:

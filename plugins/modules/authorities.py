@@ -39,7 +39,7 @@ options:
     default: false
   pki_directory:
     description:
-      - Directory of the authorities. It gets the mode 0700, its files 0600.
+      - Directory of the CAs. It gets the mode 0700, its files 0600.
     type: path
     required: true
   passphrase:

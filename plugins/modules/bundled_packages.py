@@ -133,7 +133,7 @@ class PackageInstallation:
 
     def _prepare_path(self, name: str) -> Path:
         if not _model.FILE_PATTERN.fullmatch(name):
-            raise _host.HostError(f"{name!r} is no file of a repository.")
+            raise _host.HostError(f"{name!r} is not a file of a repository.")
         path = self._repository / name
         path.parent.mkdir(parents=True, exist_ok=True)
         return path

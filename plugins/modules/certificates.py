@@ -97,7 +97,7 @@ options:
         type: str
       days:
         description:
-          - Validity in days. It never exceeds that of the authority.
+          - Validity in days. It never exceeds that of the CA.
         type: int
         default: 365
       key_type:
@@ -166,12 +166,12 @@ options:
         type: str
   pki_directory:
     description:
-      - Directory of the authorities on the control node. It is not sent to the host.
+      - Directory of the CAs on the control node. It is not sent to the host.
       - Required in a task. Only the action plugin calls the module without it.
     type: path
   passphrase:
     description:
-      - Decrypts the keys of the authorities. It is not sent to the host.
+      - Passphrase of the CA keys. It is not sent to the host.
     type: str
     default: ""
   renew:

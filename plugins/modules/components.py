@@ -247,7 +247,7 @@ options:
   refusals:
     description:
       - Deprecated. Use a task with M(ansible.builtin.assert).
-      - If the list is not empty, the task changes nothing and fails with these sentences.
+      - If the list is not empty, the task changes nothing and fails with these messages.
     type: list
     elements: str
     default: []

@@ -36,7 +36,7 @@ options:
     default: []
   pki_directory:
     description:
-      - Directory of the authorities on the control node. Its encryption keys are taken out of the archive.
+      - Directory of the CAs on the control node. Its encryption keys are taken out of the archive.
     type: path
     required: true
   pki_passphrase:

@@ -41,7 +41,7 @@ options:
     default: {}
   has_hook:
     description:
-      - Whether the hook C(new_spare) can make spares. Then too few of them are no reason to refuse, and RV(machines) says which to make.
+      - Whether the hook C(new_spare) can make spares. If so, a lack of spares is not an error, and RV(machines) says which to make.
     type: bool
     default: false
   key:

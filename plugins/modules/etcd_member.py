@@ -96,7 +96,7 @@ options:
       - With V(learner), the host is in the member list, as a learner or as a voter. Run it on the host itself, before etcd is started.
       - With V(present), the member is a voter.
       - With V(absent), it is not in the member list. Run it on any host that reaches the other members.
-      - With V(cleared), O(unit) is stopped and its data is backed up. No member is asked, so use it only to give up a whole cluster.
+      - With V(cleared), O(unit) is stopped and its data is backed up. No member is asked, so use it only to discard a whole cluster.
     type: str
     choices: [learner, present, absent, cleared]
     default: present

@@ -33,7 +33,7 @@ options:
       - V(add) is allowed if all voters are healthy and no other member is joining.
       - V(confirm) succeeds if the member is ready after its restart, and all members agree on leader and term. Alarms prevent it, except those in
         O(ignore_alarms).
-      - V(connect) succeeds if one of the endpoints answers through the quorum. It is for a client, whose host needs no O(etcdctl).
+      - V(connect) succeeds if one of the endpoints is part of a quorum. It is for a client, whose host needs no O(etcdctl).
     type: str
     required: true
     choices: [restart, remove, add, confirm, connect]

@@ -13,7 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Writes a file for C(kubectl) that contains its key and certificate. Only its owner can read it.
   - The file is replaced if it cannot be read, if its certificate expires soon, or if it is valid for longer than wanted. It is also replaced if
-    servers, user, groups, issuer or trusted authorities differ.
+    servers, user, groups, issuer or trusted CAs differ.
   - The module runs on the control node. No host is contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -57,7 +57,7 @@ options:
     default: []
   days:
     description:
-      - Validity of the certificate in days. It never exceeds that of the authority.
+      - Validity of the certificate in days. It never exceeds that of the CA.
     type: int
     default: 365
   renew_before_days:
@@ -72,12 +72,12 @@ options:
     default: false
   pki_directory:
     description:
-      - Directory of the authorities.
+      - Directory of the CAs.
     type: path
     required: true
   passphrase:
     description:
-      - Decrypts the keys of the authorities.
+      - Passphrase of the CA keys.
     type: str
     default: ""
 requirements:

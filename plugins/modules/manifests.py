@@ -29,8 +29,8 @@ attributes:
 options:
   files:
     description:
-      - Files, directories or patterns on the control node with objects, as YAML or JSON. They may be encrypted with Ansible Vault, and are no templates.
-      - Of a directory, the files that end with C(.yaml), C(.yml) or C(.json) are read. Its subdirectories are not.
+      - Files, directories or patterns on the control node with objects, as YAML or JSON. They may be encrypted with Ansible Vault, and are not templates.
+      - In a directory, the files that end with C(.yaml), C(.yml) or C(.json) are read. Its subdirectories are not.
     type: list
     elements: path
     default: []

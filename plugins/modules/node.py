@@ -14,7 +14,7 @@ description:
   - Changes the Node objects of the cluster. Run it on any host that reaches an API server, not on the node itself.
   - It needs one remote execution for any number of nodes. Only a long wait needs a few more.
   - Draining uses the eviction API, so PodDisruptionBudgets are respected. If a budget blocks an eviction, it is retried until O(wait_timeout).
-  - Draining, cordoning and uncordoning also outlast transient errors until then, such as a webhook that is down or an API server that restarts.
+  - Draining, cordoning and uncordoning are also retried after transient errors, such as a webhook that is down or an API server that restarts.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -78,7 +78,7 @@ options:
       - V(absent) deletes the Node objects, and the pods that are left on them. First drain the nodes and stop their kubelets, or the nodes register
         again.
       - V(initialized) waits until a cloud controller manager has initialized the nodes. A node without a provider ID gets the taint that starts
-        this. If the time is over first, it loses the taint again.
+        this. After a timeout, the taint is removed again.
     type: str
     choices:
       - present

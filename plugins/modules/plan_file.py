@@ -21,7 +21,7 @@ attributes:
   check_mode:
     support: full
     details:
-      - The plan files are the report of a check. So they are written in check mode, and are no change.
+      - The plan files are the report of a check. So they are written in check mode, and do not count as a change.
 options:
   pki_directory:
     description:

@@ -45,7 +45,7 @@ options:
     type: bool
     default: false
   pki_directory:
-    description: Directory of the authorities on the control node.
+    description: Directory of the CAs on the control node.
     type: path
     required: true
   pki_passphrase:

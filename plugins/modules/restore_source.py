@@ -64,7 +64,7 @@ options:
     default: false
   pki_directory:
     description:
-      - Directory of the authorities on the control node.
+      - Directory of the CAs on the control node.
     type: path
     required: true
   pki_passphrase:

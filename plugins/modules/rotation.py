@@ -74,7 +74,7 @@ options:
     default: ""
   pki_directory:
     description:
-      - Directory of the authorities on the control node.
+      - Directory of the CAs on the control node.
     type: path
     required: true
   stage:

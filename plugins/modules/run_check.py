@@ -7,11 +7,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: run_check
-short_description: Check that a run has done its plan
+short_description: Check that a run has completed its plan
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Holds each step of the plan of M(quorate.kubernetes.run_plan) against the last observation and comparison of its host. No host is contacted.
+  - Compares each step of the plan of M(quorate.kubernetes.run_plan) with the last observation and comparison of its host. No host is contacted.
   - Fails with the missing steps of each host. If a host was not observed again, all its steps are missing.
   - In check mode no step is expected.
 extends_documentation_fragment:
@@ -42,7 +42,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Hold each planned step against what the hosts report
+- name: Compare each planned step with what the hosts report
   quorate.kubernetes.run_check:
   run_once: true
 """

@@ -65,7 +65,7 @@ options:
     default: true
   pki_directory:
     description:
-      - Directory of the authorities on the control node.
+      - Directory of the CAs on the control node.
     type: path
     required: true
   renew_before_days:

@@ -28,7 +28,7 @@ options:
     type: path
     required: true
   pki_directory:
-    description: Directory of the authorities on the control node.
+    description: Directory of the CAs on the control node.
     type: path
     required: true
   pki_passphrase:

@@ -33,7 +33,7 @@ def get_raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, An
 def get_fact(hostvars: Any, host: str, name: str) -> Any:
     """Return a fact that a module has returned, or None.
 
-    Do not change it: it is no copy. The variables of a host have a copy of all its facts.
+    Do not change it: it is not a copy. The variables of a host have a copy of all its facts.
     """
     try:
         return (hostvars._variable_manager._fact_cache.get(host) or {}).get(name)

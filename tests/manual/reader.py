@@ -110,7 +110,7 @@ class Reader:
         return self.do(*blocks(name), fails=fails)
 
     def sees(self, name: str, run: Run, *, first: str) -> None:
-        """Hold each block below <!-- output: name --> against this output. To record it, `first` matches the first line to show."""
+        """Compare each block below <!-- output: name --> with this output. To record it, `first` matches the first line to show."""
         text = replace_all(run.output, {real: shown for shown, real in self.real.items()})
         (self.directory.parent / f"{name}.log").write_text(text, encoding="utf-8")
         for block in (block for page in pages.for_users() for block in pages.blocks(page) if block.output == name):

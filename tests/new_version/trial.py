@@ -1,4 +1,4 @@
-"""Hold a rendering against real binaries. The control plane runs on the loopback address. kubelet and kube-proxy only read their settings."""
+"""Test a rendering with real binaries. The control plane runs on the loopback address. kubelet and kube-proxy only read their settings."""
 
 from __future__ import annotations
 

@@ -68,8 +68,8 @@ if os.environ["CNI_COMMAND"] == "ADD":
 KILLS = {
     "record": "Keep copies of kubeadm's files",
     "certificates": "Give kubeadm's etcd and kubelet new certificates",
-    "control_plane": "Make kubeadm give up the control plane",
-    "etcd": "Make kubeadm give up etcd",
+    "control_plane": "Prepare the adoption of the control plane",
+    "etcd": "Prepare the adoption of etcd",
     "daemon_sets": "End the pods of kube-proxy and flannel",
     "units": "Start or restart the components of the node",
 }
@@ -451,7 +451,7 @@ def test_old_containers_run_and_a_new_one_starts(assert_adopted):
 
 def test_rollback_is_killed(probed):
     with probed("adopt_rollback, killed"):
-        kill("adopt_rollback", task="Give kubeadm back etcd")
+        kill("adopt_rollback", task="Roll back etcd")
 
 
 def test_no_master_moves_while_another_api_server_is_down(hosts):

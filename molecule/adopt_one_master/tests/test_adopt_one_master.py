@@ -93,7 +93,7 @@ def test_rollback_works_while_the_api_is_down(hosts):
         run_command(hosts["m1"], "mkdir -p %s && echo %s >%s", os.path.dirname(path), text, path)
     run_command(hosts["m1"], "systemctl enable --now etcd-snapshot.timer")
     kill_playbook_at(
-        "adopt", *CONSENT, inventory=SURVEYED, task="Make kubeadm give up the control plane", line="changed"
+        "adopt", *CONSENT, inventory=SURVEYED, task="Prepare the adoption of the control plane", line="changed"
     )
     run("adopt_rollback")
     assert hosts["m1"].file(MANIFEST).exists
@@ -102,7 +102,7 @@ def test_rollback_works_while_the_api_is_down(hosts):
 
 def test_adoption_goes_on_while_etcd_is_down_and_the_network_stays(hosts):
     before = run_command(hosts["m1"], FLANNEL).split()
-    kill_playbook_at("adopt", *CONSENT, inventory=SURVEYED, task="Make kubeadm give up etcd", line="changed")
+    kill_playbook_at("adopt", *CONSENT, inventory=SURVEYED, task="Prepare the adoption of etcd", line="changed")
     run("adopt", *CONSENT)
     assert_secret_is_readable(hosts["m1"])
     assert (len(before), run_command(hosts["m1"], FLANNEL).split()) == (len(hosts), before)

@@ -121,7 +121,7 @@ def test_invalid_data_of_a_host_stops_the_run_before_any_change(
     )
     assert run.code != 0
     assert f"fatal: [{compromised}]: FAILED!" in run.flat_output, run.last_lines
-    assert "This host returned invalid data (observation.components['kubelet'] is no mapping)" in run.flat_output
+    assert "This host returned invalid data (observation.components['kubelet'] is not a mapping)" in run.flat_output
     changed = changed_items(before, run_parallel(lambda name: managed_state(hosts[name]), hosts))
     assert {item for _name, item in changed if not item.startswith(FOLDER)} == set()
     assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))

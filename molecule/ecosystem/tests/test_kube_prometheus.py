@@ -25,7 +25,7 @@ OUR_JOB = re.compile(
     r'job=~?"(apiserver|kubelet|kube-(controller-manager|proxy|scheduler)|node-exporter|\.\*etcd\.\*)"'
 )
 TARGET_LABEL = re.compile(r'\b(?:instance|job|metrics_path|node)=~?"[^"]*"')
-# What is no selector comes first: texts, ranges, lists of labels, and functions.
+# What is not a selector comes first: texts, ranges, lists of labels, and functions.
 SELECTOR = re.compile(
     r'"[^"]*"|#.*|\[[^]]*\]|\b(?i:by|without|on|ignoring|group_left|group_right)\b(?:\s*\([^)]*\))?|\w+\s*\('
     r'|([\w:]+\s*\{(?:"[^"]*"|[^"}])*\}|\w*[_:][\w:]+)'

@@ -40,7 +40,7 @@ def read_record() -> AdoptionRecord | None:
     is_complete = isinstance(stored, dict) and stored.keys() >= AdoptionRecord.__annotations__.keys()
     if os.path.lexists(_model.RECORD) and not is_complete:
         raise _host.HostError(
-            f"{_model.RECORD} is damaged, so it is unknown how far this host was adopted. Bring it back from a backup."
+            f"{_model.RECORD} is damaged, so it is unknown how far this host was adopted. Restore it from a backup."
         )
     return cast(Optional[AdoptionRecord], stored)
 

@@ -115,7 +115,7 @@ class AdoptedObjects:
         lost = set(self._options["daemon_sets"]) - existing
         if lost:
             raise _client.KubernetesError(
-                "This node was not given back, because it would need these deleted DaemonSets: "
+                "This node was not rolled back, because it would need these deleted DaemonSets: "
                 f"{', '.join(sorted(lost))}. "
                 "Create them again and repeat the rollback, see docs/adopt.md#give-the-cluster-back-to-kubeadm. "
                 "To keep the adoption, run adopt"

@@ -111,7 +111,7 @@ def _join_settings(container: Mapping[str, Any]) -> str:
 
 
 def _find_in_mount(source: str, target: str, settings: str) -> Iterator[tuple[str, bool]]:
-    """Yield each credential, and whether its use is certain. Many agents mount / or /etc, so that alone is no use."""
+    """Yield each credential, and whether its use is certain. Many agents mount / or /etc, so that alone does not count as a use."""
     if source in CREDENTIALS:
         yield source, True
         return

@@ -81,7 +81,7 @@ class StaticPods:
         lost = [path for path in self._manifests if not (os.path.lexists(path) or _copies.exists(path))]
         if lost:
             raise _host.HostError(
-                f"Nothing was stopped, because {_copies.DIRECTORY}{lost[0]} is missing. Bring it back from a backup."
+                f"Nothing was stopped, because {_copies.DIRECTORY}{lost[0]} is missing. Restore it from a backup."
             )
 
     def plan_start(self) -> Iterator[_model.AdoptionStep]:

@@ -270,11 +270,14 @@ def find_source_problems(settings: Mapping[str, Any], *, is_folder: bool) -> Ite
     directory = settings["directory"] or ""
     if source == "directory" and not (directory and is_folder):
         yield (
-            f"artifacts_directory {show(directory) if directory else '(not set)'} is no folder on the control node",
+            f"artifacts_directory {show(directory) if directory else '(not set)'} is not a directory on the control node",
             "It must contain PACKAGE/VERSION/ARCHITECTURE/FILE",
         )
     if source == "mirror" and not mirror.startswith(("http://", "https://")):
-        yield f"artifacts_mirror {show(mirror) if mirror else '(not set)'} is no URL", "Give the address of the mirror"
+        yield (
+            f"artifacts_mirror {show(mirror) if mirror else '(not set)'} is not a URL",
+            "Give the address of the mirror",
+        )
     if settings["delivery"] == "pull" and source != "mirror":
         yield (
             f"artifacts_delivery pull needs artifacts_source mirror, but the source is {source}",

@@ -83,7 +83,7 @@ def _read_main_pid(name: str) -> int:
 def remove_effects(name: str) -> None:
     """Remove what a stopped component has left in the kernel."""
     if table := _component_table.get_nftables_tables().get(name):
-        # Adding a table that exists is no error, but deleting one that does not is.
+        # Adding a table that exists is not an error, but deleting one that does not is.
         _host.run(["nft", f"add table {table}; delete table {table}"])
 
 

@@ -297,7 +297,7 @@ def make_parent_directory(path: str) -> None:
 
 
 def remove_file(path: str) -> None:
-    """Remove a file that the collection wrote. A missing file is no error."""
+    """Remove a file that the collection wrote. A missing file is not an error."""
     try:
         os.unlink(path)
         sync_directory(os.path.dirname(path))

@@ -126,7 +126,7 @@ def apply_oom_score(unit: str) -> None:
 
 
 def write_to_journal(unit: str, message: str) -> None:
-    """Write a line that C(journalctl --unit) shows for a unit. A host without a journal is no error."""
+    """Write a line that C(journalctl --unit) shows for a unit. A host without a journal is not an error."""
     fields = {
         "MESSAGE": " ".join(message.split()),
         "PRIORITY": "5",

@@ -57,7 +57,7 @@ class ExpiringJobs:
         return {**wanted, "spec": {key: value for key, value in wanted["spec"].items() if key != _TTL}}
 
     def awaits_ttl(self, wanted: Mapping[str, Any], live: Mapping[str, Any]) -> bool:
-        """Return whether a Job lacks its TTL only because no run has seen it succeed. That is no difference."""
+        """Return whether a Job lacks its TTL only because no run has seen it succeed. That is not a difference."""
         return self.runs_once(wanted) and not _has_ttl(live) and not _readiness.check_readiness(live).terminal
 
     def plan_repeats(self, steps: Sequence[ObjectStep]) -> list[ObjectStep]:

@@ -71,7 +71,7 @@ def parse(value: Optional[bytes], *, ignore_damaged: bool = False) -> Optional[d
         if ignore_damaged:
             return None
         raise FlannelError(
-            "What is stored as flannel's network configuration is no JSON object. "
+            "What is stored as flannel's network configuration is not a JSON object. "
             "Look at it, delete the key, and run again."
         )
     return stored
@@ -104,7 +104,7 @@ def check_config(
         suggestion = find_closest_name(name, KEYS)
         if name not in KEYS and suggestion:
             yield (
-                f"{show(name)} in flannel_network is no key that flannel knows",
+                f"{show(name)} in flannel_network is not a key that flannel knows",
                 f"Did you mean {suggestion}? If not, remove it",
             )
     if wanted.get("Network") != pods:
@@ -141,7 +141,7 @@ def _check_backend(wanted: Mapping[str, Any], *, place: str) -> Iterator[tuple[s
         )
     elif kind not in BACKENDS and find_closest_name(kind.lower(), BACKENDS):
         yield (
-            f"{show(kind)} in {place} is no flannel backend",
+            f"{show(kind)} in {place} is not a flannel backend",
             f"Did you mean {find_closest_name(kind.lower(), BACKENDS)}?",
         )
 

@@ -53,7 +53,7 @@ def read_namespaces() -> list[NetworkNamespace] | None:
         except ImportError:
             return None
         except OSError as error:
-            # The file of a pod that starts or ends is gone, or is no namespace.
+            # The file of a pod that starts or ends is gone, or is not a namespace.
             if error.errno not in (errno.ENOENT, errno.EINVAL):
                 return None
     return namespaces

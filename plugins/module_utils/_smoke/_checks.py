@@ -438,7 +438,7 @@ class SmokeTest:
         answered: list[bool] = []
 
         def observe_update() -> bool:
-            # One lost request is no gap: the node may be busy.
+            # One lost request is not a gap: the node may be busy.
             error = self._ask(request)
             if error:
                 error = self._ask(request)

@@ -126,7 +126,7 @@ def has_ended(pod: KubernetesObject) -> bool:
 
 
 def is_node_full(pod: KubernetesObject) -> bool:
-    """Return whether the kubelet has refused a pod because the node runs as many as it may. This is no fault."""
+    """Return whether the kubelet has refused a pod because the node runs as many as it may. This is not a fault."""
     return (pod.get("status") or {}).get("reason") == "OutOfpods"
 
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds where pods are stuck on their way: at their controller, the scheduler or the container runtime.
 
-What an application gets wrong by itself, such as its image, its volumes or a crash, is no symptom of the cluster.
+What an application gets wrong by itself, such as its image, its volumes or a crash, is not a symptom of the cluster.
 """
 
 from __future__ import annotations

@@ -103,7 +103,7 @@ class HostAction(_base.Action):
 class NoAnswer(BaseException):
     """A host keeps the connection open, but does not answer.
 
-    It is no Exception, because connections retry after those.
+    It is not a Exception, because connections retry after those.
     """
 
 

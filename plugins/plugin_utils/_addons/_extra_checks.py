@@ -61,7 +61,7 @@ def _check_addon(name: str, settings: Mapping[str, Any], *, directory: str) -> I
             "Use at most 63 lower-case letters, digits and hyphens",
         )
     if settings.get("timeout", 1) < 1:
-        yield Problem(f"{place}.timeout must be above 0", "Write it like 300 or 5m. To go on at once, set wait: false")
+        yield Problem(f"{place}.timeout must be above 0", "Write it like 300 or 5m. To skip the wait, set wait: false")
     if _addon_table.is_enabled(settings):
         yield from _check_source(name, settings, directory=directory)
         yield from _check_namespace(place, settings)
@@ -103,7 +103,7 @@ def _check_source(name: str, settings: Mapping[str, Any], *, directory: str) -> 
     if chart_keys and manifest_keys:
         remedy = f"Remove {chart_keys[0]}"
         if "chart" in settings:
-            remedy = "Make two add-ons of it"
+            remedy = "Split it into two add-ons"
         yield Problem(f"{place} has {manifest_keys[0]}, and {chart_keys[0]}, which is only for a chart", remedy)
     elif chart_keys:
         yield from _charts.check_chart(name, settings, directory=directory)

@@ -126,7 +126,7 @@ def plan_rollback(state: AdoptionState) -> AdoptionPlan:
         if host["missing"]:
             raise AdoptionError(
                 f"copies of kubeadm's files are missing, such as {to_one_line(host['missing'][0])} on {name}. "
-                "Bring them back from a backup of the host."
+                "Restore them from a backup of the host."
             )
     return _plan_moves(state, new_owner=KUBEADM)
 

@@ -158,7 +158,7 @@ def _sanitize_bundle(path: Path, artifact: Artifact) -> list[str]:
         path.write_text(json.dumps(sanitized), encoding="utf-8")
     except (LookupError, TypeError, ValueError, _x509.X509Error) as error:
         raise ArtifactError(
-            f"The signature of {redact_url(artifact.url)} is no Sigstore bundle with a certificate. Do not use this file."
+            f"The signature of {redact_url(artifact.url)} is not a Sigstore bundle with a certificate. Do not use this file."
         ) from error
     return ["--new-bundle-format"] if is_new_format else []
 

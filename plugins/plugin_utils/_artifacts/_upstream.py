@@ -129,7 +129,7 @@ class UpstreamClient:
         if not manifest:
             raise _build_missing_error(first, first.url)
         if not re.search(rb'\A\s*\{.*"schemaVersion"', manifest, re.DOTALL):
-            raise ArtifactError(f"{redacted_url} is no manifest of an image. Check the proxy of the control node.")
+            raise ArtifactError(f"{redacted_url} is not an image manifest. Check the proxy of the control node.")
 
         digest = hashlib.sha256(manifest).hexdigest()
         official_pin = self._pins.get_official_pin(first)

@@ -77,7 +77,7 @@ def check_destination(path: str) -> None:
         with contextlib.suppress(OSError), open(path, "rb") as file:
             if file.read(tarfile.BLOCKSIZE).startswith(f"{TOP_DIRECTORY}/{MANIFEST}\0".encode()):
                 return
-        raise BundleError(f"{path} exists, and is no archive of a bundle. Move it away, or set bundle_file.")
+        raise BundleError(f"{path} exists, and is not a bundle archive. Move it away, or set bundle_file.")
 
 
 def read_existing_manifest(path: str) -> dict[str, Any]:

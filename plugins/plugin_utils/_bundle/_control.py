@@ -114,7 +114,7 @@ def collect_binaries(
             )
     for name, path in paths_by_name.items():
         if not os.path.isfile(path):
-            raise BundleError(f"bundle_programs names {path}, which is no file on this machine. Correct the path.")
+            raise BundleError(f"bundle_programs names {path}, which is not a file on this machine. Correct the path.")
         with open(path, "rb") as file:
             header = file.read(20)
         machine = int.from_bytes(header[18:], "little")
@@ -123,7 +123,7 @@ def collect_binaries(
         is_allowed_script = header.startswith(b"#!") and name != "rclone" and path != helm
         if not is_native_binary and not is_allowed_script:
             raise BundleError(
-                f"{path} is no binary for Linux on {architecture}. Download one, and name it in bundle_programs."
+                f"{path} is not a binary for Linux on {architecture}. Download one, and name it in bundle_programs."
             )
     return {PROGRAMS + name: BundleFile.from_path(path) for name, path in paths_by_name.items()}
 

@@ -116,7 +116,7 @@ def unpack(archive: Path, directory: Path) -> None:
             is_allowed = member.isreg() and _model.FILE_PATTERN.fullmatch(member.name)
             content = tar.extractfile(member) if is_allowed else None
             if content is None:
-                raise ArtifactError(f"It has sent {member.name!r}, which is no file of a repository.")
+                raise ArtifactError(f"It has sent {member.name!r}, which is not a file of a repository.")
             os.makedirs((directory / member.name).parent, exist_ok=True)
             with (directory / member.name).open("wb") as file:
                 shutil.copyfileobj(content, file)

@@ -115,7 +115,7 @@ def parse_manifest(content: bytes | None, *, where: str) -> dict[str, Any]:
     """
     if content is None:
         raise BundleError(
-            f"{where} has no {MANIFEST}, so it is no bundle. "
+            f"{where} has no {MANIFEST}, so it is not a bundle. "
             f"Name the archive of the playbook bundle, or the directory {TOP_DIRECTORY} from it."
         )
     try:
@@ -149,7 +149,7 @@ def read_bundle(path: str) -> BundleContents:
         raise BundleError(f"Reading {error.filename or path} failed: {error.strerror or error}.") from error
     except tarfile.TarError as error:
         raise BundleError(
-            f"{path} is no complete tar archive: {error}. Copy it again, or write a new bundle."
+            f"{path} is not a complete tar archive: {error}. Copy it again, or write a new bundle."
         ) from error
 
 
@@ -173,7 +173,7 @@ def _read_archive(path: str) -> BundleContents:
         for member in archive:
             root, _slash, name = member.name.partition("/")
             if root != TOP_DIRECTORY or not is_safe_path(member.name):
-                contents.unsafe.append(f"{member.name!r} is no plain path below {TOP_DIRECTORY}/")
+                contents.unsafe.append(f"{member.name!r} is not a plain path below {TOP_DIRECTORY}/")
             elif not (member.isreg() or member.isdir()) or member.mode & (stat.S_ISUID | stat.S_ISGID | stat.S_ISVTX):
                 contents.unsafe.append(f"{name!r} is a link or a special file")
             elif name in contents.digests:
@@ -197,7 +197,7 @@ def find_damage(contents: BundleContents, manifest: Mapping[str, Any]) -> Iterat
             if name == SUMS:
                 yield f"{SUMS} and {MANIFEST} disagree"
             else:
-                yield f"{name} has another checksum than in the manifest"
+                yield f"{name} does not match its checksum in the manifest"
 
 
 def format_problems(problems: Sequence[str]) -> str:

@@ -39,7 +39,7 @@ class UnpackedBundle:
                 "Write a new bundle with the current inventory and its records."
             )
         if found != self.files[name]:
-            damage = "is missing" if found is None else "has another checksum than in the manifest"
+            damage = "is missing" if found is None else "does not match its checksum in the manifest"
             return f"The bundle {self.directory} is damaged: {name} {damage}. {_standalone.COPY_AGAIN_ADVICE}"
         return ""
 

@@ -111,7 +111,7 @@ class ReleaseOperator:
             f"The uninstall failed before Helm deleted anything: {failure}. The release stays installed. "
             "If a hook has refused, do what the log of its pod asks for, and run again. "
             "Or put the entry back, to keep the release or to change its values. "
-            "To leave it to your own Helm, run once with prune: false in the entry."
+            "To manage it with Helm yourself, run once with prune: false in the entry."
         )
 
     def _cancel_uninstall(self, before: Revision, to_delete: Sequence[_objects.KubernetesObject]) -> bool:
@@ -146,7 +146,7 @@ class ReleaseOperator:
             cluster = self.connect()
             history = cluster.read_history()
             if history.number == before.number or not (history.last and history.last.is_own):
-                return "Helm has made no revision."
+                return "Helm has created no revision."
             target = before.deployed
             if not target:
                 return "There is no revision to roll back to, so its objects stay."

@@ -181,7 +181,7 @@ class ReleaseClient:
         path = self._find_path(manifest)
         if not path:
             raise _client.KubernetesError(
-                f"this cluster cannot take {_objects.describe(manifest)} of {manifest['apiVersion']}"
+                f"this cluster does not accept {_objects.describe(manifest)} of {manifest['apiVersion']}"
             )
         return path
 

@@ -99,7 +99,7 @@ class ChartContent:
                     if file:
                         files[member.name.partition("/")[2]] = file.read()
         except (tarfile.TarError, EOFError, OSError, zlib.error) as error:
-            raise ChartError(f"{self.path} is no archive of a chart: {error}. Make one with 'helm package'.") from None
+            raise ChartError(f"{self.path} is not a chart archive: {error}. Make one with 'helm package'.") from None
         return files
 
 

@@ -45,7 +45,7 @@ class DefinitionPlan:
             return ""
         message = _crd_changes.explain_refusal(self.refused)
         if self.is_skippable:
-            message += " (or set 'skip_crds: true' in the entry, to keep the definitions of the cluster)"
+            message += " (or set 'skip_crds: true' in the entry, to keep the CRDs of the cluster)"
         return strip_unprintable(message)
 
     def drop_unchanged(self, cluster: ReleaseClient) -> None:

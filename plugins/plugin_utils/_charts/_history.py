@@ -116,7 +116,7 @@ class Revision:
 
     def _build_damage_error(self) -> ChartError:
         return ChartError(
-            f"The Secret {self.secret['metadata']['name']} is no valid record of Helm. Restore or delete it."
+            f"The Secret {self.secret['metadata']['name']} is not a valid record of a Helm release. Restore or delete it."
         )
 
 

@@ -34,7 +34,7 @@ class SecretMask:
 
     Attributes:
         secrets: the values to hide.
-        public: text that is no secret, such as the files of the chart.
+        public: text that is not a secret, such as the files of the chart.
     """
 
     secrets: Collection[str] = dataclasses.field(default=(), repr=False)

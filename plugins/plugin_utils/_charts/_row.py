@@ -108,7 +108,7 @@ def _check_names(chart: Chart) -> Iterator[_Finding]:
 
 def _check_source(chart: Chart, directory: str) -> Iterator[_Finding]:
     if chart.version and not _VERSION.fullmatch(chart.version):
-        yield f"version is {show(chart.version)}, which is no exact version", "Name one version, such as 1.2.3"
+        yield f"version is {show(chart.version)}, which is not an exact version", "Name one version, such as 1.2.3"
     if chart.plain_http and not chart.is_oci:
         yield f"plain_http is only for a chart that begins with {OCI_SCHEME}", "Remove it"
     if chart.is_remote:
@@ -124,7 +124,10 @@ def _check_remote_source(chart: Chart) -> Iterator[_Finding]:
         missing_key = "password" if chart.username else "username"
         yield f"{missing_key} is missing", "Set both username and password, or neither"
     if chart.repository.startswith(OCI_SCHEME) or (chart.is_oci and chart.repository):
-        yield "repository is not for a chart in a registry", f"Remove it, and set chart to {OCI_SCHEME}HOST/PATH/NAME"
+        yield (
+            "repository cannot be used with a chart in an OCI registry",
+            f"Remove it, and set chart to {OCI_SCHEME}HOST/PATH/NAME",
+        )
     elif chart.is_oci:
         if not _REFERENCE.fullmatch(chart.chart):
             yield (
@@ -137,7 +140,7 @@ def _check_remote_source(chart: Chart) -> Iterator[_Finding]:
             "Name the URL that 'helm repo add' takes. Move a login to username and password",
         )
     elif not re.fullmatch(_NAME, chart.chart):
-        yield "chart is no name of a chart", "Name it as the repository does, without a prefix and a slash"
+        yield "chart is not a valid chart name", "Name it as the repository does, without a prefix and a slash"
 
 
 def _check_local_source(chart: Chart, directory: str) -> Iterator[_Finding]:
@@ -166,6 +169,6 @@ def _check_files(chart: Chart, directory: str) -> Iterator[_Finding]:
             yield f"{key} has something other than a path", "Name the file, and not its content"
         elif not os.path.isfile(resolve_path(name, directory)):
             yield (
-                f"{key} names {show(name)}, which is no file on the control node",
+                f"{key} names {show(name)}, which is not a file on the control node",
                 f"Correct the path. A relative one begins at {directory}",
             )

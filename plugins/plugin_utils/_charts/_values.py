@@ -41,7 +41,7 @@ def read_values(chart: Chart, *, directory: str, loader: Any) -> dict[str, Any]:
             elif isinstance(document.value, dict):
                 layers.append(document.value)
             else:
-                result.add_problem(source.name, "it is no mapping", "Write values as KEY: VALUE")
+                result.add_problem(source.name, "it is not a mapping", "Write values as KEY: VALUE")
     if result.problems:
         raise ChartError(f"values_files: {result.problems[0].what}. {result.problems[0].remedy}.")
     values: dict[str, Any] = {}

@@ -208,7 +208,7 @@ class OwnTemplates(_templates.Templates):
 
     def text(self, name: str) -> str:
         if not self.is_own(name):
-            raise _component_definitions.DefinitionError(f"{name} is no template of the collection.")
+            raise _component_definitions.DefinitionError(f"{name} is not a template of the collection.")
         return super().text(name)
 
 

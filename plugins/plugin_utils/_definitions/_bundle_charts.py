@@ -69,7 +69,7 @@ class Charts:
         if not self._charts:
             return []
         names = show_hosts(self._charts)
-        return [f"Of the images of charts, it has only those in bundle_images. Check this list for {names}."]
+        return [f"It contains the images of charts only if bundle_images lists them. Check this list for {names}."]
 
     def _index_remote_charts(self) -> dict[str, str]:
         return {

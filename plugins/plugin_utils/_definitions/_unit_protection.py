@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the drop-in that keeps each component of the table running, and puts it before pods.
 
-It is no input of its component, because systemd applies it without a restart. It also protects units from the templates of users.
+It is not an input of its component, because systemd applies it without a restart. It also protects units from the templates of users.
 """
 
 # What kubeadm, k3s, Talos or upstream's units have, and why it is left out:

@@ -218,11 +218,11 @@ def find_problems(
             )
     for name in ("http", "https"):
         if proxy.get(name) and not _URL.fullmatch(proxy[name]):
-            yield f"container_runtime_proxy: {show(name)} is no URL", "Write it like http://proxy.example.com:3128"
+            yield f"container_runtime_proxy: {show(name)} is not a URL", "Write it like http://proxy.example.com:3128"
     for name, settings in classes.items():
         if not _HANDLER.fullmatch(str(name)) or not settings:
             yield (
-                f"container_runtime_classes: {show(name)} is no lower-case name with settings",
+                f"container_runtime_classes: {show(name)} is not a lower-case name with settings",
                 "Set at least path, the OCI runtime binary",
             )
     if runtime == DOCKER and classes:
@@ -267,7 +267,7 @@ def find_version_problems(runtime: str, versions: Mapping[str, str]) -> Iterator
 
 def _check_registry(name: str, settings: Mapping[str, Any]) -> str:
     if not _REGISTRY.fullmatch(str(name)):
-        return "is no HOST or HOST:PORT, such as registry.example.com:5000"
+        return "is not HOST or HOST:PORT, such as registry.example.com:5000"
     if bool(settings.get("username")) != bool(settings.get("password")):
         return "needs both username and password, or none of them"
     mirrors = settings.get("mirrors") or []

@@ -196,7 +196,7 @@ def _check_address_ranges(inventory: Inventory, items: list[object]) -> Findings
         overlapping = [description for description, other in taken if address_range and address_range.overlaps(other)]
         if address_range is None:
             yield (
-                f"{subject}, which is no address, no range FIRST-LAST and no network (the host bits must be zero)",
+                f"{subject}, which is not an address, a range FIRST-LAST or a network (the host bits must be zero)",
                 remedy,
             )
         elif overlapping:

@@ -100,13 +100,13 @@ def _check_name_and_domain(inventory: Inventory) -> Iterator[Problem]:
         remedy = "Correct cluster_name. The DNS domain of Services is cluster_domain" if is_domain(name) else ""
         yield _make_problem(
             "cluster_name",
-            reason=f"{show(name)} is no name: up to 63 lower-case letters, digits and dashes",
+            reason=f"{show(name)} is not a valid name: up to 63 lower-case letters, digits and dashes",
             remedy=remedy,
         )
     domain = inventory.get_setting("cluster_domain")
     if not is_domain(domain):
         yield _make_problem(
-            "cluster_domain", reason=f"{show(domain)} is no DNS name in lower case, such as cluster.local"
+            "cluster_domain", reason=f"{show(domain)} is not a DNS name in lower case, such as cluster.local"
         )
 
 
@@ -119,7 +119,7 @@ def _check_networks(inventory: Inventory) -> Iterator[Problem]:
             remedy = f"Give it the IPv4 network only. For dual stack, set {name}_ipv6 too" if ":" in text else ""
             yield _make_problem(
                 name,
-                reason=f"{show(text)} is no IPv4 network such as 10.244.0.0/16 (the host bits must be zero)",
+                reason=f"{show(text)} is not an IPv4 network such as 10.244.0.0/16 (the host bits must be zero)",
                 remedy=remedy,
             )
         else:
@@ -223,7 +223,7 @@ def _check_api(inventory: Inventory) -> Iterator[Problem]:
     ports = {name: inventory.get_setting(name) for name in ("cluster_api_port", "cluster_api_local_port")}
     for name, port in ports.items():
         if not is_port(port):
-            yield _make_problem(name, reason=f"{port} is no port (1 to 65535)")
+            yield _make_problem(name, reason=f"{port} is not a port (1 to 65535)")
     balanced = inventory.get_setting("cluster_api_balanced")
     if balanced and len(set(ports.values())) == 1:
         yield _make_problem(
@@ -234,7 +234,7 @@ def _check_api(inventory: Inventory) -> Iterator[Problem]:
     text = inventory.get_setting("cluster_api_endpoint")
     if text and parse_endpoint(text) is None:
         yield _make_problem(
-            "cluster_api_endpoint", reason=f"{show(text)} is no HOST:PORT, such as kubernetes.example.com:6443"
+            "cluster_api_endpoint", reason=f"{show(text)} is not HOST:PORT, such as kubernetes.example.com:6443"
         )
     if not text and not balanced:
         yield _make_problem(

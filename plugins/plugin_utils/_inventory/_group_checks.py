@@ -159,7 +159,7 @@ def _check_membership(inventory: Inventory) -> Iterator[Problem]:
     if both:
         yield Problem(
             hosts=tuple(sorted(both)),
-            what="in the groups etcd and etcd_spares, but a spare is no member yet",
+            what="in the groups etcd and etcd_spares, but a spare is not a member yet",
             remedy="Take it out of one of the two groups",
         )
     yield from _replacement.find_problems(
@@ -182,7 +182,7 @@ def _check_group_spelling(inventory: Inventory) -> Iterator[Problem]:
         if missing_hosts:
             yield Problem(
                 place=f"group {show_name(name)}",
-                what=f"no group of quorate.kubernetes, and {show_hosts(missing_hosts)} not in {intended}",
+                what=f"not a group of quorate.kubernetes, and {show_hosts(missing_hosts)} not in {intended}",
                 remedy=f"Did you mean {intended}? Rename it, or put it below {intended} as a child. If it is something else, add it to {FOREIGN_GROUPS}",
             )
 

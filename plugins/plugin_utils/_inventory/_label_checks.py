@@ -61,7 +61,7 @@ def check_labels_and_taints(labels: Mapping[str, Any], taints: Sequence[str], *,
         if reason:
             yield f"the key {show(key)} in {prefix}labels {reason}"
         if not isinstance(value, str):
-            yield f"the value {show(value)} of {show(key)} in {prefix}labels is no text: quote it"
+            yield f"the value {show(value)} of {show(key)} in {prefix}labels is not a string: quote it"
         elif reason := check_label_value(value):
             yield f"the value {show(value)} of {show(key)} in {prefix}labels {reason}"
     for taint in taints:

@@ -125,7 +125,7 @@ def _check_plugin_choice(inventory: Inventory) -> Findings:
     for name in ("addons_network_files", "addons_network_objects", "addons_network_text"):
         if any(inventory.get_variable(master, name, None) for master in inventory.masters):
             yield f"{name} would have no effect, because cluster_network is {plugin}", f"{remedy} {name}"
-    # A known chart alone is no mistake, because Cilium and Calico can be chained to flannel.
+    # A known chart alone is not a mistake, because Cilium and Calico can be chained to flannel.
     for name in list_network_addons(inventory, by_chart=False):
         yield f"addons_extra.{show_name(name)}.network is true, but cluster_network is {plugin}", f"{remedy} this key"
 
@@ -156,7 +156,10 @@ def _check_dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Finding
         elif parse_ipv4_network(text):
             yield f"{name} {text} is an IPv4 network, which belongs in {name.removesuffix('_ipv6')}", remedy
         elif parsed is None or not any(parsed.subnet_of(cidr) for cidr in UNICAST):
-            yield f"{name} {show(text)} is no global or unique local IPv6 network (the host bits must be zero)", remedy
+            yield (
+                f"{name} {show(text)} is not a global or unique local IPv6 network (the host bits must be zero)",
+                remedy,
+            )
     pods = parse_ipv6_network(given[PODS_IPV6])
     services = parse_ipv6_network(given[SERVICES_IPV6])
     if services and services.prefixlen not in SERVICE_PREFIXES:
@@ -209,7 +212,7 @@ def _check_node_address(
         return
     node_address = parse_ipv6_address(text)
     if node_address is None or not any(node_address in cidr for cidr in UNICAST):
-        yield f"node_address_ipv6 {show(text)} is no global or unique local IPv6 address", remedy
+        yield f"node_address_ipv6 {show(text)} is not a global or unique local IPv6 address", remedy
         return
     if owners.setdefault(node_address, node) != node:
         yield f"node_address_ipv6 {node_address} is also that of {owners[node_address]}", remedy

@@ -144,7 +144,7 @@ def _check_network(pool: Pool, inventory: Inventory) -> Iterator[tuple[str, str]
     pool_network = parse_ipv4_network(pool.network)
     if pool_network is None:
         yield (
-            f"network {show(pool.network)} is no IPv4 network (the host bits must be zero)",
+            f"network {show(pool.network)} is not an IPv4 network (the host bits must be zero)",
             "Write it like 10.0.1.0/24",
         )
         return

@@ -137,7 +137,7 @@ def find_problems(
             yield Problem(
                 hosts=(entry.spare,),
                 what=f"it has taken the place of {entry.member} in etcd on {entry.time}, but is still in the group etcd_spares",
-                remedy=f"Put it into the group etcd instead; or, if it is no member any more, remove its line from {FILE}",
+                remedy=f"Put it into the group etcd instead; or, if it is not a member any more, remove its line from {FILE}",
             )
 
 

@@ -207,7 +207,7 @@ def check_misspelling(
     if not intended or _has_own_prefix(name, intended) or _has_other_type(value, spec=known.get_type(intended)):
         return None
     return Problem(
-        what=f"{show(name)[1:-1]} is no variable of quorate.kubernetes and would have no effect",
+        what=f"{show(name)[1:-1]} is not a variable of quorate.kubernetes and would have no effect",
         remedy=f"Did you mean {intended}? If it belongs to something else, add it to {FOREIGN_VARIABLE}",
     )
 
@@ -229,7 +229,7 @@ def _has_own_prefix(name: str, intended: str) -> bool:
 def _has_other_type(value: Any, *, spec: Mapping[str, Any]) -> bool:
     """Return whether a value cannot be meant for a number or a switch.
 
-    So cluster_site: paris is no misspelling of cluster_size.
+    So cluster_site: paris is not a misspelling of cluster_size.
     """
     if value is None or spec.get("type") not in ("int", "float", "bool"):
         return False
@@ -251,7 +251,7 @@ def find_similar(name: str, *, known: DeclaredVariables) -> str:
     if not find_within_edits(words[0], role_prefixes, max_edits=1):
         return ""
     normalized = "_".join(words)
-    # Two letters make another word of a short one: node_role is no misspelling of node_zone.
+    # Two letters make another word of a short one: node_role is not a misspelling of node_zone.
     max_edits = 1 if len(normalized) - len(words[0]) < 10 else 2
     if similar := find_within_edits(normalized, known.specs, max_edits=max_edits):
         return similar
@@ -273,7 +273,7 @@ def _has_same_words(words: list[str], declared_words: list[str]) -> bool:
 def _is_short_for(word: str, full_word: str) -> bool:
     if word == full_word:
         return True
-    # A time is no timeout.
+    # A time is not a timeout.
     return len(word) > 2 and word != "time" and full_word.startswith(word)
 
 

@@ -145,12 +145,12 @@ def _check_package(package: str, version: Any) -> str:
         hint = f"did you mean {intended}?" if intended else f"known are {', '.join(others)}"
         return f"names {show(package)}; {hint}"
     if not isinstance(version, str):
-        return f"says {package} is {show(version)}, which is no text: quote it"
+        return f"says {package} is {show(version)}, which is not a string: quote it"
     if package == "etcd":
         try:
             _version.parse(version)
         except _version.VersionError as error:
             return f"says etcd is {show(version)}: {error}"
     if not _version.PACKAGE.fullmatch(version):
-        return f"says {package} is {show(version)}, which is no version, such as 1.2.3"
+        return f"says {package} is {show(version)}, which is not a version, such as 1.2.3"
     return ""

@@ -77,7 +77,7 @@ def parse(text: str) -> dict[str, str]:
     versions: dict[str, str] = {}
     for package, version in _record.parse(text, LINE, file=FILE, example="PACKAGE VERSION"):
         if not is_valid(package, version):
-            raise _record.RecordError(f"{FILE} says {package} {version}, which is no version")
+            raise _record.RecordError(f"{FILE} says {package} {version}, which is not a version")
         if versions.setdefault(package, version) != version:
             raise _record.RecordError(f"{FILE} has two versions of {package}: {versions[package]} and {version}")
     return versions

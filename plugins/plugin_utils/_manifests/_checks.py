@@ -51,7 +51,7 @@ def check_object(manifest: Any) -> ObjectProblems:
         return
     if _is_kustomization(manifest):
         remedy = "Save the output of kubectl kustomize in a file, and name this file"
-        yield (), "a Kustomization is no object of a cluster", remedy
+        yield (), "a Kustomization is not an object that the API accepts", remedy
         return
     problem = _manifests_plan.find_identity_problem(manifest)
     if problem:
@@ -66,7 +66,7 @@ def check_object(manifest: Any) -> ObjectProblems:
         problems.extend(_check_secret(manifest))
     request_body = json.dumps(manifest, ensure_ascii=False, separators=(",", ":")).encode("utf-8", "replace")
     if len(request_body) > MAX_OBJECT_BYTES:
-        what = f"it has more than {MAX_OBJECT_BYTES // MIB} MiB, which no API server takes"
+        what = f"it has more than {MAX_OBJECT_BYTES // MIB} MiB, which no API server accepts"
         problems.append(((), what, "Split the object"))
     for path, what, remedy in problems:
         yield path, f"{manifest['kind']} {show(manifest['metadata']['name'])}: {what}", remedy
@@ -103,7 +103,7 @@ def _check_metadata(metadata: Mapping[str, Any]) -> ObjectProblems:
                 if not _is_text(value):
                     yield ("metadata", field, key), f"the value of {show(key)} in its {field} is not text", QUOTE_REMEDY
         elif entries is not None:
-            yield ("metadata", field), f"its {field} are no mapping", "Write them as NAME: VALUE"
+            yield ("metadata", field), f"its {field} are not a mapping", "Write them as NAME: VALUE"
 
 
 def _check_secret(secret: Mapping[str, Any]) -> ObjectProblems:
@@ -125,7 +125,7 @@ def _check_secret(secret: Mapping[str, Any]) -> ObjectProblems:
         if entries is None:
             continue
         if not isinstance(entries, Mapping):
-            yield (field,), f"its {field} is no mapping", "Write it as NAME: VALUE"
+            yield (field,), f"its {field} is not a mapping", "Write it as NAME: VALUE"
             continue
         for key, value in entries.items():
             if not _SECRET_KEY.fullmatch(key):

@@ -67,7 +67,7 @@ def _list_files(entry: str, directory: str) -> list[str]:
 
 def _expand_pattern(entry: str, directory: str) -> list[str]:
     if not entry.strip() or not entry.isprintable():
-        raise ManifestReadError("this is no path", "Name a file or a directory")
+        raise ManifestReadError("this is not a path", "Name a file or a directory")
     if entry.startswith(("http://", "https://")):
         raise ManifestReadError(
             "URLs are not read, because their content may change", "Download the file, and name its path"
@@ -115,7 +115,7 @@ def _read_file(path: str, loader: Any) -> bytes:
         status = os.stat(path)
         if not stat.S_ISREG(status.st_mode):
             raise ManifestReadError(
-                "it is no regular file, so it could not be read twice", "Save the manifests in a file"
+                "it is not a regular file, so it could not be read twice", "Save the manifests in a file"
             )
         if status.st_size > MAX_SOURCE_BYTES * VAULT_GROWTH:
             raise _documents.build_size_error()

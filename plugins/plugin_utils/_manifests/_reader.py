@@ -92,7 +92,7 @@ def read(manifest_input: ManifestInput, *, loader: Any = None) -> ReadResult:
         _add_source(result, source)
     if manifest_input.files and counts_before_files == (len(result.objects), len(result.problems)):
         remedy = (
-            f"Of a directory, only the files that end with {', '.join(_files.EXTENSIONS)} are read. "
+            f"In a directory, only the files that end with {', '.join(_files.EXTENSIONS)} are read. "
             "Name each subdirectory too"
         )
         result.add_problem(names.files, "its files have no object", remedy)

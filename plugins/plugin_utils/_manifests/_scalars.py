@@ -108,7 +108,7 @@ def decode_base64(text: str) -> bytes | None:
 
 
 def replace_surrogates(text: str) -> str:
-    """Return a text in which each part that is no character is replaced, as the JSON of Go does it."""
+    """Return a text in which each part that is not a character is replaced, as the JSON of Go does it."""
     return _SURROGATE.sub("\ufffd", text)
 
 
@@ -130,7 +130,8 @@ def convert_to_key(value: Any) -> str:
         return value
     if isinstance(value, (dict, list)):
         raise ManifestReadError(
-            "a key is a mapping or a list", "If this is {{ }}, put the value in quotes. Nothing here renders it"
+            "a key is a mapping or a list",
+            "If this is {{ }}, put the value in quotes. Manifests are not rendered as templates",
         )
     if isinstance(value, bool):
         return "true" if value else "false"

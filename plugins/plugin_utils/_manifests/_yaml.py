@@ -62,7 +62,7 @@ class AliasBudget:
             self.items += len(level)
             self.characters += sum(len(item) for item in level if isinstance(item, str))
             if self.items > MAX_ITEMS or self.characters > MAX_SOURCE_BYTES:
-                what = f"the aliases stand for more than {MAX_ITEMS:,} items or {MAX_SOURCE_BYTES // MIB} MiB"
+                what = f"the aliases expand to more than {MAX_ITEMS:,} items or {MAX_SOURCE_BYTES // MIB} MiB"
                 raise ManifestReadError(what, "Look for aliases that repeat other aliases")
             containers = [item for item in level if isinstance(item, (dict, list))]
             depth += 1
@@ -253,7 +253,8 @@ class _Builder:
         parts = value if is_list else [value]
         if not all(isinstance(part, dict) for part in parts):
             raise ManifestReadError(
-                "the key << merges something else than mappings", "Give it a mapping, or a list of mappings in brackets"
+                "the key << merges something other than mappings",
+                "Give it a mapping, or a list of mappings in brackets",
             )
         entries: dict[str, Any] = {}
         for part in reversed(parts):

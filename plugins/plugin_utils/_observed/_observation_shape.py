@@ -30,7 +30,7 @@ Shape = Callable[[str, Any], Iterator[str]]
 def _build_scalar_shape(type_name: str, is_valid: Callable[[Any], bool]) -> Shape:
     def check(path: str, value: Any) -> Iterator[str]:
         if not is_valid(value):
-            yield f"{path} is no {type_name}"
+            yield f"{path} is not a {type_name}"
 
     return check
 
@@ -50,7 +50,7 @@ def expect_list(shape: Shape) -> Shape:
 
     def check(path: str, value: Any) -> Iterator[str]:
         if not isinstance(value, (list, tuple)):
-            yield f"{path} is no list"
+            yield f"{path} is not a list"
             return
         for number, item in enumerate(value):
             yield from shape(f"{path}[{number}]", item)
@@ -63,7 +63,7 @@ def expect_mapping(shape: Shape) -> Shape:
 
     def check(path: str, value: Any) -> Iterator[str]:
         if not isinstance(value, Mapping) or not all(isinstance(name, str) for name in value):
-            yield f"{path} is no mapping of names"
+            yield f"{path} is not a mapping of names"
             return
         for name, item in value.items():
             yield from shape(f"{path}[{name!r}]", item)
@@ -77,7 +77,7 @@ def expect_fields(required: Mapping[str, Shape], optional: Mapping[str, Shape] |
 
     def check(path: str, value: Any) -> Iterator[str]:
         if not isinstance(value, Mapping):
-            yield f"{path} is no mapping"
+            yield f"{path} is not a mapping"
             return
         for name in required:
             if name not in value:
@@ -96,8 +96,8 @@ def _is_usable(number: float) -> bool:
     return not isinstance(number, bool) and abs(number) < 2**64
 
 
-TEXT = _build_scalar_shape("text", lambda value: isinstance(value, str))
-BOOLEAN = _build_scalar_shape("truth value", lambda value: isinstance(value, bool))
+TEXT = _build_scalar_shape("string", lambda value: isinstance(value, str))
+BOOLEAN = _build_scalar_shape("Boolean", lambda value: isinstance(value, bool))
 NUMBER = _build_scalar_shape("number", lambda value: isinstance(value, (int, float)) and _is_usable(value))
 INTEGER = _build_scalar_shape("whole number", lambda value: isinstance(value, int) and _is_usable(value))
 

@@ -63,7 +63,7 @@ def _get_upgrade_only(inventory: Inventory) -> list[str]:
 def _check_package_names(packages: Sequence[str]) -> Iterator[Problem]:
     for package in packages:
         if package not in _version.PACKAGES:
-            what = f"{UPGRADE_ONLY} names {show(package)}, which is no package"
+            what = f"{UPGRADE_ONLY} names {show(package)}, which is not a package"
             yield Problem(place="all hosts", what=what, remedy=f"Choose from {', '.join(_version.PACKAGES)}")
 
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: a plan file as Markdown for a merge request.
 
-All text from hosts and users is in code blocks, and is indented or follows a word of ours. So it is no markup, mention
+All text from hosts and users is in code blocks, and is indented or follows a word of ours. So it is not a markup, mention
 or quick action.
 """
 
@@ -114,7 +114,7 @@ def _format_hosts(hosts: Sequence[str]) -> str:
 
 
 def _render_code_block(lines: Iterable[str]) -> str:
-    """Render a code block that no line can end: a line with four spaces before its backticks is no fence."""
+    """Render a code block that no line can end: a line with four spaces before its backticks is not a fence."""
     block = ["```text"]
     for line in lines:
         indent = "    " if line.startswith((" ", "`")) else ""

@@ -161,7 +161,7 @@ def summarize(
 
 
 def _describe_left_out(failures: Sequence[Failure], *, took: str) -> list[str]:
-    lines = [f"The run took {took}, and has done its plan on all hosts but these:"]
+    lines = [f"The run took {took}, and has completed its plan on all hosts but these:"]
     lines.extend(f"  {failure.host}: {to_one_line(failure.message)}" for failure in failures[:SHOWN_HOSTS])
     hidden_hosts = [failure.host for failure in failures[SHOWN_HOSTS:]]
     if hidden_hosts:

@@ -143,7 +143,7 @@ def _check_names(request: RemovalRequest, state: ClusterState, *, members: Seque
     not_etcd = [name for name in not_leaving if name in request.members]
     if not_etcd:
         yield (
-            f"{_format_subject(not_etcd)} no etcd host, so there is no member to remove. "
+            f"{_format_subject(not_etcd)} not among the etcd nodes, so there is no member to remove. "
             "Use remove_hosts to remove a whole host."
         )
     outside_limit = [name for name in not_leaving if name not in not_etcd]

@@ -249,7 +249,7 @@ def _needs_preparation(host: Host, observation: Observation) -> bool:
 
 
 def _has_options(topology: Topology, name: str, observation: Observation) -> bool:
-    """Whether a host that is no node wants optional components, or still runs one that was turned off."""
+    """Whether a host that is not a node wants optional components, or still runs one that was turned off."""
     kinds = set(topology["hosts"][name]["kinds"])
     running = set(observation["components"]) & set(topology["components"])
     options = (kinds | running) - {"etcd", "etcd_events", "etcd_spare", _rollout_plan.EVENTS}

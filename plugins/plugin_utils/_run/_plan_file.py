@@ -167,7 +167,7 @@ def parse(text: bytes | None, *, key: bytes, playbook: str) -> Document:
     except (ValueError, RecursionError):
         raise PlanFileError("is not valid JSON") from None
     if not isinstance(document, dict) or document.get("format") != FORMAT:
-        raise PlanFileError("is no plan that cluster_plan_json of this version of the collection has written")
+        raise PlanFileError("is not a plan that cluster_plan_json of this version of the collection has written")
     if document.get("key_id") == "":
         raise PlanFileError(
             "is the plan of a new cluster, which has no keys to sign it. "

@@ -46,7 +46,7 @@ def format_report(steps_by_host: Mapping[str, list[str]]) -> str:
     hosts_by_text: dict[str, list[str]] = {}
     for host, steps in steps_by_host.items():
         hosts_by_text.setdefault(", ".join(steps), []).append(host)
-    lines = ["The run has not done its plan. These steps are missing on the hosts:"]
+    lines = ["The run has not completed its plan. These steps are missing on the hosts:"]
     lines.extend(f"{show_hosts(hosts)}: {text}" for text, hosts in hosts_by_text.items())
     lines.append(
         "Correct the errors above, if there are any, and run the same command again. "

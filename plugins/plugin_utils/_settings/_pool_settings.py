@@ -149,7 +149,7 @@ def _check_setting_names(settings: Mapping[str, Any]) -> Iterator[tuple[str, str
         if name not in known.specs:
             intended = _variables.suggest(name, known=known)
             yield (
-                f"settings has {show(name)}, which is no variable of quorate.kubernetes",
+                f"settings has {show(name)}, which is not a variable of quorate.kubernetes",
                 f"Did you mean {intended}?" if intended else "Use variables of workers, such as workers_kubelet_config",
             )
         elif name in NOT_FOR_POOLS or not MACHINE_VARIABLE.fullmatch(name):

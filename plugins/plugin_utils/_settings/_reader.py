@@ -36,7 +36,7 @@ CLUSTER_PREFIX = "cluster_"  # variables of this prefix have one value for the w
 CONTROL_NODE = "localhost"  # it has the variables of the group all
 CONNECTIONS = ("ansible_host", "ansible_ssh_host")
 
-# Facts that are collected later. A variable that needs one cannot be computed yet, which is no error.
+# Facts that are collected later. A variable that needs one cannot be computed yet, which is not an error.
 LATER_FACTS = ("cluster_topology", "host_observation")
 
 # An error of such an expression names a file or an environment variable, and no secret.

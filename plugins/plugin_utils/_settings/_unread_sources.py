@@ -41,7 +41,10 @@ INVENTORY = re.compile(
 )
 TASKS = re.compile(r"^- ", re.MULTILINE)
 
-UNPARSED_REMEDY = "Correct the file: the warnings of Ansible above say where. It must be UTF-8 without a byte order mark. If it is no inventory, move it away"
+UNPARSED_REMEDY = (
+    "Correct the file: the warnings of Ansible above say where. It must be UTF-8 without a byte order mark. "
+    "If it is not an inventory, move it away"
+)
 
 
 def find_problems(

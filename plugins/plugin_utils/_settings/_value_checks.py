@@ -78,7 +78,7 @@ def find_problems(
         versions: the version of each package, as far as it is valid.
         installs: whether this run installs programs.
         has_template: returns whether a template with this name exists.
-        tasks_problem: returns why a path is no tasks file; empty if it is one.
+        tasks_problem: returns why a path is not a tasks file; empty if it is one.
     """
     yield from _check_templates(settings, has_template)
     yield from _check_hooks(settings, tasks_problem)
@@ -132,7 +132,7 @@ def _check_artifact_source(settings: InventorySettings, *, installs: bool) -> It
     for host, bundle in bundles.items():
         manifest = os.path.join(os.path.expanduser(os.path.expandvars(bundle)), _standalone.MANIFEST)
         if installs and not os.path.isfile(manifest):
-            what = f"{BUNDLE} {show(bundle)} is no unpacked bundle on the control node"
+            what = f"{BUNDLE} {show(bundle)} is not an unpacked bundle on the control node"
             yield Problem(
                 what=what,
                 remedy=f"Unpack the archive, and name the directory with its {_standalone.MANIFEST}",
@@ -175,7 +175,7 @@ def _check_encrypted_resources(resources: list[str]) -> str:
         return "masters_encrypted_resources is empty, but API servers encrypt at least one resource"
     wrong = [name for name in resources if not RESOURCE.fullmatch(name)]
     if wrong:
-        return f"masters_encrypted_resources names {', '.join(map(show, wrong))}, which is no resource"
+        return f"masters_encrypted_resources names {', '.join(map(show, wrong))}, which is not a resource"
     repeated = []
     for index, name in enumerate(resources):
         others = resources[:index] + resources[index + 1 :]

@@ -28,7 +28,7 @@ MIN_SIMILARITY = 0.8
 
 @dataclasses.dataclass(frozen=True)
 class Mistake:
-    """What is wrong with a setting. If it is no error, it is a warning."""
+    """What is wrong with a setting. If it is not an error, it is a warning."""
 
     what: str
     remedy: str

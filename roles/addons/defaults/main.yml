@@ -12,7 +12,7 @@ addons_coredns_resources:
 addons_corefile_template: Corefile.j2
 addons_coredns_template: coredns.yml.j2
 
-# metrics-server, for kubectl top and the HorizontalPodAutoscaler. It runs on masters: without them there is no API that needs it.
+# metrics-server, for kubectl top and the HorizontalPodAutoscaler. It runs on the masters.
 addons_metrics_server: false
 addons_metrics_server_replicas: "{{ [2, cluster_topology.masters | length] | min }}"
 addons_metrics_server_image: "{{ cluster_topology.images.metrics_server[__addons_image_source] }}"
@@ -85,12 +85,12 @@ addons_files: []
 addons_objects: []
 addons_text: ""
 
-# Likewise your own CNI, if cluster_network is none. It is applied before the run waits for the nodes.
+# Manifests of your own CNI, if cluster_network is none. They are applied before the run waits for the nodes.
 addons_network_files: []
 addons_network_objects: []
 addons_network_text: ""
 
-# Likewise the cloud controller manager, with cluster_cloud_provider: external.
+# Manifests of the cloud controller manager, with cluster_cloud_provider: external.
 addons_cloud_files: []
 addons_cloud_objects: []
 addons_cloud_text: ""
@@ -103,7 +103,7 @@ addons_cloud_runs: >-
 # Seconds to wait for the nodes, and then for the add-ons, to become ready.
 addons_ready_timeout: 180
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 addons_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 addons_pki_passphrase: "{{ pki_passphrase | default('') }}"
 

@@ -119,14 +119,14 @@ argument_specs:
         default: /var/lib/local-path
       addons_storage_reclaim_policy:
         description:
-          - What happens to a volume when its claim is deleted. V(Delete) deletes its data.
+          - What happens to a volume when its PVC is deleted. V(Delete) deletes its data.
           - If it changes, the run replaces the StorageClass. Existing volumes keep their policy.
         type: str
         choices: [Retain, Delete]
         default: Retain
       addons_storage_default_class:
         description:
-          - Whether claims that name no StorageClass get C(local-path).
+          - Whether PVCs that name no StorageClass get C(local-path).
         type: bool
         default: true
       addons_storage_image:
@@ -182,14 +182,14 @@ argument_specs:
       addons_ingress:
         description:
           - Whether to run Traefik, with the IngressClass, the GatewayClass and the shared Gateway C(traefik). It can read all Secrets.
-          - If you set it to false later, Traefik is deleted. Your routes and the definitions of Gateway API stay.
+          - If you set it to false later, Traefik is deleted. Your routes and the CRDs of Gateway API stay.
         type: bool
         default: false
       addons_ingress_host_ports:
         description:
           - Whether Traefik runs on every worker, on its ports 80 and 443. Otherwise it has a Service of type LoadBalancer.
           - By default true if the cluster has neither O(addons_load_balancer_addresses) nor a cloud provider.
-          - Only if you set it does Traefik take a port on which another program listens.
+          - If another program listens on these ports, the run stops unless you set this to true yourself.
         type: bool
       addons_ingress_replicas:
         description:
@@ -237,13 +237,13 @@ argument_specs:
       addons_extra:
         description:
           - Your own add-ons, by name. Each has objects or a Helm chart. See docs/addons.md.
-          - What you remove from it is deleted, except volumes, claims, CustomResourceDefinitions and Namespaces.
+          - What you remove from it is deleted, except PersistentVolumes, PVCs, CRDs and Namespaces.
         type: dict
         no_log: true
         default: {}
       addons_remove:
         description:
-          - Names of add-ons that a run may delete, reduce or downgrade, although another checkout has applied them. Set it for one run, with C(-e).
+          - Add-ons that a run may downgrade, or delete in whole or in part, although another checkout has applied them. Set it for one run, with C(-e).
           - It also takes the names of CustomResourceDefinitions that may lose a version or a field.
         type: list
         elements: str
@@ -294,7 +294,7 @@ argument_specs:
         no_log: true
       addons_cloud_runs:
         description:
-          - Whether a cloud controller manager runs. Then a run hands all nodes over to it, and waits until it has initialized them.
+          - Whether a cloud controller manager runs. If true, a run waits until it has initialized all nodes.
           - By default true if the inventory has its objects. Set it if you install one by other means, such as Helm.
         type: bool
       addons_ready_timeout:
@@ -343,7 +343,7 @@ argument_specs:
         no_log: true
       addons_network_text:
         description:
-          - The same as YAML text, with any number of documents.
+          - Objects of your own CNI, as YAML text with any number of documents.
         type: str
         default: ""
         no_log: true

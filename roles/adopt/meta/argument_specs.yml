@@ -18,19 +18,19 @@ argument_specs:
         default: surveyed
       adopt_accept_downtime:
         description:
-          - Consent to an outage of the API. A cluster needs it if it has fewer than three masters, or if its endpoint is one master.
+          - Whether to accept an API outage. Required if the cluster has fewer than three masters, or if its endpoint is one master.
         type: bool
         default: false
       adopt_accept_differences:
         description:
           - Variables in which the inventory may differ from what the survey proposes.
-          - It has no effect on settings that running pods or the way back need, such as versions and networks.
+          - It has no effect on settings that running pods or a rollback need, such as versions and networks.
         type: list
         elements: str
         default: []
       adopt_confirmed:
         description:
-          - Confirms that C(adopt_finish) ends the way back to kubeadm. Set it to the cluster name, for one run only, as an extra variable.
+          - Confirms that C(adopt_finish) rules out a rollback to kubeadm. Set it to the cluster name, for one run only, as an extra variable.
         type: str
         default: ''
       adopt_timeout:

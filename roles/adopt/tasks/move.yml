@@ -9,7 +9,7 @@
     hook_step: "{{ __adopt_this.hook_step }}"
   when: "'before_host' in cluster_topology.hooks"
 
-- name: Check that the cluster can do without it
+- name: Check that the components can be stopped safely
   ansible.builtin.include_tasks: guard.yml
   when: __adopt_part != 'node' and not __adopt_was_down
 
@@ -23,13 +23,13 @@
     __adopt_objects: {state: intact, title: Check that kubeadm's DaemonSets exist}
   when: __adopt_part == 'node' and __adopt_owner == 'kubeadm'
 
-- name: Move the part, or return it to its former owner
+- name: Move the components, and undo that if it fails
   block:
-    - name: Give it to the collection
+    - name: Adopt the components
       ansible.builtin.include_tasks: to_collection.yml
       when: __adopt_owner == 'collection'
 
-    - name: Give it to kubeadm
+    - name: Roll the components back to kubeadm
       ansible.builtin.include_tasks: to_kubeadm.yml
       when: __adopt_owner == 'kubeadm'
   rescue:

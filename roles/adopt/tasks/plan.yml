@@ -5,7 +5,7 @@
     state: observed
   register: __adopt_observed
 
-- name: Find what has to stay
+- name: Find the files of kubeadm that are still in use
   ansible.builtin.import_tasks: find_file_uses.yml
   when: __adopt_goal == 'finish'
 

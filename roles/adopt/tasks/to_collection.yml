@@ -1,14 +1,14 @@
 ---
-- name: Make kubeadm give up {{ __adopt_this.name }}
+- name: Prepare the adoption of {{ __adopt_this.name }}
   quorate.kubernetes.adopted_host:
     host: "{{ __adopt_host }}"
     state: vacated
     part: "{{ __adopt_part }}"
 
-- name: End the pods of kube-proxy and flannel
+- name: Stop the pods of kube-proxy and flannel
   ansible.builtin.import_tasks: objects.yml
   vars:
-    __adopt_objects: {state: vacated, title: End the pods of kube-proxy and flannel}
+    __adopt_objects: {state: vacated, title: Stop the pods of kube-proxy and flannel}
   when: __adopt_part == 'node'
 
 - name: Start the units of the control plane
@@ -29,5 +29,5 @@
     tasks_from: start
   when: __adopt_part == 'node'
 
-- name: Wait until it works
+- name: Wait until the components are ready
   ansible.builtin.import_tasks: settle.yml

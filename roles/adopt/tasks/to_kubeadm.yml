@@ -1,5 +1,5 @@
 ---
-- name: Give kubeadm back {{ __adopt_this.name }}
+- name: Roll back {{ __adopt_this.name }}
   quorate.kubernetes.adopted_host:
     host: "{{ __adopt_host }}"
     state: reinstated
@@ -12,5 +12,5 @@
     __adopt_objects: {state: reinstated, title: Start the pods of kube-proxy and flannel}
   when: __adopt_part == 'node'
 
-- name: Wait until it works
+- name: Wait until the components are ready
   ansible.builtin.import_tasks: settle.yml

@@ -17,15 +17,15 @@
   register: __adopt_server
   when: __adopt_part == 'control_plane'
 
-- name: Check that the cluster can do without it
+- name: Check that the components can be stopped safely
   ansible.builtin.include_tasks: guard.yml
   when: (__adopt_part == 'etcd' and __adopt_member.allowed) or (__adopt_part == 'control_plane' and not __adopt_server.servers.own)
 
-- name: Return it to kubeadm
+- name: Return the components to kubeadm
   ansible.builtin.include_tasks: to_kubeadm.yml
   when: __adopt_owner == 'collection'
 
-- name: Return it to the collection
+- name: Return the components to the collection
   when: __adopt_owner == 'kubeadm'
   block:
     - name: Read the CAs

@@ -28,13 +28,13 @@ artifacts_cache: ~/.cache/quorate/downloads
 # push: the control node sends the files. pull: the hosts download them from the mirror.
 artifacts_delivery: push
 
-# More packages, or other settings of the packages that the collection installs, merged over them.
+# Additional packages, or overrides for the packages that the collection installs.
 artifacts_extra: {}
 
 # present installs the files. fetched only downloads and verifies them on the control node. The playbooks set it.
 artifacts_state: present
 
-# Deprecated. If the list is not empty, the role installs nothing and fails with these sentences.
+# Deprecated. If the list is not empty, the role installs nothing and fails with these messages.
 artifacts_refusals: []
 
 # No settings: the playbooks of the collection pass these parameters to the role.

@@ -83,12 +83,12 @@ argument_specs:
         default: push
       artifacts_extra:
         description:
-          - Further packages, or other settings of those that the collection installs, merged over them.
+          - Additional packages, or overrides for the packages that the collection installs.
         type: dict
         default: {}
       artifacts_refusals:
         description:
-          - Deprecated. If the list is not empty, the role installs nothing and fails with these sentences.
+          - Deprecated. If the list is not empty, the role installs nothing and fails with these messages.
         type: list
         elements: str
         default: []

@@ -11,13 +11,13 @@ bundle_versions: []
 # Further images, as NAME:TAG or NAME:TAG@DIGEST.
 bundle_images: []
 
-# Connected machines that download the packages of their distribution. With [], the hosts need a mirror of theirs.
+# Machines with Internet access that download the packages of their distribution. With [], the hosts need a mirror of theirs.
 bundle_package_hosts: [localhost]
 
 # Python version and architecture of the control node behind the air gap. Empty for those of this machine.
 bundle_python: ""
 bundle_control_architecture: ""
 
-# Paths of programs for that control node. With cluster_remote, the rclone of this machine is added unless the list has one.
+# Paths of binaries for the control node in the air gap. With cluster_remote, the rclone of this machine is added unless the list has one.
 # So is its Helm, if addons_extra has a chart.
 bundle_programs: []

@@ -37,8 +37,8 @@ argument_specs:
         default: []
       bundle_package_hosts:
         description:
-          - Connected machines that download the packages of their distribution. Name one for each distribution that the hosts run.
-          - With C([]), the bundle has no such packages, and the hosts use their own sources.
+          - Machines with Internet access that download the packages of their distribution. Name one for each distribution that the hosts run.
+          - With C([]), the bundle has no such packages, and the hosts use their own repositories.
         type: list
         elements: str
         default: [localhost]
@@ -49,12 +49,12 @@ argument_specs:
         default: ''
       bundle_control_architecture:
         description:
-          - Architecture of that control node, V(amd64) or V(arm64). Empty for that of this machine.
+          - Architecture of the control node in the air gap, V(amd64) or V(arm64). Empty for that of this machine.
         type: str
         default: ''
       bundle_programs:
         description:
-          - Paths of programs for that control node. With C(cluster_remote), the rclone of this machine is added unless the list has one.
+          - Paths of binaries for the control node in the air gap. With C(cluster_remote), the rclone of this machine is added unless the list has one.
           - So is its Helm, if C(addons_extra) has a chart.
         type: list
         elements: path

@@ -15,7 +15,7 @@ cluster_version: 1.37.3
 # docs/reference/versions.md lists the packages. Quote the versions.
 cluster_versions: {}
 
-# Minor versions to try although they are not supported, such as kubernetes=1.38 or etcd=3.8. Only the one after the newest supported one is possible.
+# Minor versions to try although they are not supported, such as kubernetes=1.38 or etcd=3.8. Only the next minor version is accepted.
 cluster_accept_unsupported: []
 
 # Networks of pods and Services. They must not overlap with each other or with the addresses of the hosts.
@@ -49,7 +49,7 @@ cluster_size: 0
 cluster_events_store: auto
 
 # With local, an API server prefers the etcd member on its own host. With none it uses all members in turn.
-# With auto it is local, except in older clusters and without cluster_api_balanced. A flag etcd-servers of your own always wins.
+# With auto it is local, except in older clusters and without cluster_api_balanced. Your own flag etcd-servers takes precedence.
 cluster_etcd_preference: auto
 
 # Directory on the control node for all that runs write: CAs, records, kubeconfig and snapshots. Empty for the inventory directory.
@@ -58,7 +58,7 @@ cluster_state_directory: ""
 # Whether a run restarts etcd members and API servers only while it holds the run lock on a majority of the masters and members.
 cluster_lock_majority: true
 
-# Masters and etcd members that are lost for good. A run then goes on although the inventory lacks them, or although no master can confirm that
+# Masters and etcd members that are lost for good. A run then continues although the inventory lacks them, or although no master can confirm that
 # the inventory and pki are up to date. Set it for one run only. See docs/team.md.
 cluster_lost_hosts: []
 
@@ -118,7 +118,7 @@ cluster_plan_fail_on_drift: false
 # A file that cluster_plan_json has written. site and upgrade change nothing if their plan differs from it.
 cluster_plan_approved: ""
 
-# external, if a cloud controller manager looks after the nodes. Its manifests belong into addons_cloud_files.
+# external, if a cloud controller manager manages the nodes. Its manifests belong in addons_cloud_files.
 cluster_cloud_provider: none
 
 # Pools of workers that join by themselves, by name, such as {web: {network: 10.0.1.0/24, maximum: 20}}. See docs/pools.md.

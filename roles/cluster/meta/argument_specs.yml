@@ -23,13 +23,14 @@ argument_specs:
       cluster_versions:
         description:
           - Versions of other packages, to override the defaults for the Kubernetes version.
-          - The page docs/reference/versions.md lists the packages. A running cluster keeps the versions of the others until the playbook upgrade.
+          - The page docs/reference/versions.md lists the packages.
+          - A running cluster keeps the versions of all other packages until you run the playbook upgrade.
         type: dict
         default: {}
       cluster_accept_unsupported:
         description:
           - Minor versions to try although they are not supported, such as C(kubernetes=1.38) or C(etcd=3.8). Each run then prints a warning.
-          - Only the one after the newest supported one is possible. See docs/upgrades.md#try-the-next-minor-version.
+          - Only the next minor version is accepted. See docs/upgrades.md#try-the-next-minor-version.
         type: list
         elements: str
         default: []
@@ -87,7 +88,7 @@ argument_specs:
       cluster_lost_hosts:
         description:
           - Masters and etcd members that are lost for good. Set it for one run only.
-          - A run then goes on although the inventory lacks them, or although no master can confirm that the inventory and C(pki) are up to date.
+          - A run then continues although the inventory lacks them, or although no master can confirm that the inventory and C(pki) are up to date.
             See docs/team.md.
         type: list
         elements: str
@@ -95,13 +96,13 @@ argument_specs:
       cluster_lock_majority:
         description:
           - Whether a run restarts etcd members and API servers only while it holds the run lock on a majority of the masters and members.
-          - Turn it off for one run, if most of them are unreachable and no other run is at work. See docs/team.md.
+          - Turn it off for one run, if most of them are unreachable and no other run is in progress. See docs/team.md.
         type: bool
         default: true
       cluster_events_store:
         description:
           - Where Events are stored. V(shared) is the etcd of all other objects. V(separate) is a second etcd on the same hosts.
-          - With V(auto) the size of the cluster decides, unless C(pki/scale.json) lacks C(events_by_size).
+          - With V(auto) the size of the cluster decides, except in clusters that were built before this default.
             See docs/large-clusters.md#store-events-in-a-separate-etcd.
         type: str
         choices: [auto, shared, separate]
@@ -175,7 +176,7 @@ argument_specs:
             description: When the node is drained.
             type: path
           new_spare:
-            description: When heal has no spare for a dead etcd member. It makes a machine, and puts it into the group C(etcd_spares).
+            description: When heal has no spare for a dead etcd member. It creates a machine, and puts it into the group C(etcd_spares).
             type: path
       cluster_plan_json:
         description:
@@ -263,7 +264,7 @@ argument_specs:
       cluster_etcd_preference:
         description:
           - With local, an API server prefers the etcd member on its own host. With none it uses all members in turn.
-          - With auto it is local, except without cluster_api_balanced. A flag etcd-servers of your own always wins.
+          - With auto it is local, except without cluster_api_balanced. Your own flag etcd-servers takes precedence.
           - An update of the collection does not change what auto means. See docs/update.md#defaults-that-only-new-clusters-get.
         type: str
         choices: [auto, local, none]

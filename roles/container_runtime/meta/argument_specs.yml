@@ -28,7 +28,7 @@ argument_specs:
         default: false
       container_runtime_rebuild:
         description:
-          - Nodes whose container runtime has damaged data. The playbook site ends their pods without a drain, and moves images and containers aside.
+          - Nodes whose container runtime has damaged data. The playbook site stops their pods without a drain, and renames the old data.
           - Volumes are kept. Give it with C(-e) for one run. It is refused in the inventory.
         type: list
         elements: str

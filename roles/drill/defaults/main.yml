@@ -1,5 +1,5 @@
 ---
-# Snapshot to drill: latest, or a file on the control node as for restore_snapshot. Set it for one run only.
+# Snapshot to test: latest, or a file on the control node as for restore_snapshot. Set it for one run only.
 drill_snapshot: latest
 
 # Seconds for each step on the member, such as restoring the snapshot.

@@ -13,7 +13,7 @@ argument_specs:
     options:
       drill_snapshot:
         description:
-          - Snapshot to drill. Set it for one run only. Only drills of V(latest) are recorded for C(status) and the alerts.
+          - Snapshot to test. Set it for one run only. Only drills of V(latest) are recorded for C(status) and the alerts.
           - V(latest) is the newest one in C(cluster_remote). Without backup storage it is the newest one on the control node.
           - Anything else is the path of a file on the control node. Relative paths start at the cluster directory.
         type: str

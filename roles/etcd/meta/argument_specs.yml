@@ -80,7 +80,7 @@ argument_specs:
       etcd_snapshot_schedule:
         description:
           - When each member saves a snapshot, as C(OnCalendar) of systemd, such as V(daily) or V(*-*-* 02:00). Empty for never.
-          - By default V(daily), unless C(pki/scale.json) lacks C(snapshots).
+          - By default V(daily), except in clusters that were built before this default.
           - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: str
       etcd_snapshot_randomized_delay:

@@ -18,7 +18,8 @@ heal_every: 30
 heal_watcher_unit_template: watcher.service.j2
 heal_watcher_timer_template: watcher.timer.j2
 
-# More arguments for ansible-playbook, such as --vault-password-file=/etc/quorate/vault. Every user of the control node can read them, so no secrets.
+# More arguments for ansible-playbook, such as --vault-password-file=/etc/quorate/vault.
+# Every user of the control node can read them, so do not put secrets here.
 heal_watcher_arguments: []
 
 # Name of the units of the watcher. If one control node watches several clusters, each needs its own name.

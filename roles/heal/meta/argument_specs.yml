@@ -16,7 +16,7 @@ argument_specs:
         description:
           - V(at_once) replaces dead members immediately.
           - V(patient) applies the limits O(heal_after), O(heal_cooldown) and O(heal_per_day). The watcher uses it.
-          - V(look) only reports what V(patient) would do, and records since when members are dead.
+          - V(look) only reports what V(patient) would do, and records when members stopped answering.
         type: str
         choices:
           - at_once
@@ -39,7 +39,7 @@ argument_specs:
         default: 1800
       heal_per_day:
         description:
-          - Maximum number of replacements by the watcher in 24 hours. V(0) is no limit.
+          - Maximum number of replacements by the watcher in 24 hours. V(0) means no limit.
         type: int
         default: 3
       heal_watcher:

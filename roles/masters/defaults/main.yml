@@ -57,6 +57,6 @@ masters_shutdown_delay: "{{ cluster_topology.by_size.masters_shutdown_delay }}"
 # Seconds to wait for each component to become ready.
 masters_ready_timeout: 90
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 masters_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 masters_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -23,6 +23,6 @@ monitoring_certificate_days: 3650
 # Where the readers of an alert find the page docs/alerts.md, such as its URL in your copy of the repository.
 monitoring_runbook_url: ansible_collections/quorate/kubernetes/docs/alerts.md
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 monitoring_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 monitoring_pki_passphrase: "{{ pki_passphrase | default('') }}"

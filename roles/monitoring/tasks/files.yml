@@ -23,7 +23,7 @@
     passphrase: "{{ monitoring_pki_passphrase }}"
   register: __monitoring_certificate
 
-- name: Write its parts, which Prometheus reads
+- name: Write the certificate and key files for Prometheus
   ansible.builtin.copy:
     content: "{{ __monitoring_credentials[item] }}"
     dest: "{{ monitoring_directory }}/{{ item }}"

@@ -11,7 +11,7 @@ node_packages:
 # Further binaries for masters and workers, and the package of each, such as {iscsiadm: open-iscsi}.
 node_extra_packages: {}
 
-# Whether missing packages come from the bundle, if artifacts_bundle names one that has packages. Otherwise the host uses its own sources.
+# Whether missing packages come from the bundle, if artifacts_bundle names one that has packages. Otherwise the host uses its own repositories.
 node_packages_from_bundle: true
 
 # Seconds to wait while another process, such as an automatic update, holds a lock of the package manager.
@@ -56,7 +56,7 @@ node_metrics: false
 # Whether this host sends its logs to an endpoint of yours. See the role log_shipper.
 node_logs: false
 
-# Whether this node runs without kube-network-policies, because its kernel cannot. No NetworkPolicy is then enforced on it.
+# Whether this node runs without kube-network-policies, because its kernel does not support it. No NetworkPolicy is then enforced on it.
 node_ignores_network_policy: false
 
 # Unit templates that replace those of standalone components, by unit, such as {node-exporter: /path/of/mine.service.j2}.
@@ -66,7 +66,7 @@ node_unit_templates: {}
 # How far a host's clock may differ from the control node's, in seconds.
 node_clock_skew: 5
 
-# Seconds after which a run goes on without a host that does not report its state.
+# Seconds after which a run continues without a host that does not report its state.
 node_answer_timeout: 300
 
 # Free space that a new host needs in /var/lib and /opt, in bytes.

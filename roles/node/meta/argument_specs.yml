@@ -35,7 +35,7 @@ argument_specs:
         default: {}
       node_packages_from_bundle:
         description:
-          - Whether missing packages come from the bundle, if C(artifacts_bundle) names one that has packages. Otherwise the host uses its own sources.
+          - Whether missing packages come from the bundle, if C(artifacts_bundle) names one that has packages. Otherwise the host uses its own repositories.
         type: bool
         default: true
       node_package_lock_timeout:
@@ -126,7 +126,7 @@ argument_specs:
         default: 5
       node_answer_timeout:
         description:
-          - Seconds after which a run goes on without a host that does not report its state.
+          - Seconds after which a run continues without a host that does not report its state.
         type: int
         default: 300
       node_free_space:
@@ -167,6 +167,6 @@ argument_specs:
         default: ""
       node_ignores_network_policy:
         description:
-          - Whether this node runs without kube-network-policies, because its kernel cannot. No NetworkPolicy is then enforced on it.
+          - Whether this node runs without kube-network-policies, because its kernel does not support it. No NetworkPolicy is then enforced on it.
         type: bool
         default: false

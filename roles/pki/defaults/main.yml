@@ -21,7 +21,7 @@ pki_renew: []
 pki_renewal_timer: true
 pki_renewal_schedule: weekly
 
-# Name of its units, the user that runs it, and more arguments for ansible-playbook. Every user of the control node can read them, so no secrets.
+# Name of its units, the user that runs it, and more arguments for ansible-playbook. Every user of the control node can read them, so do not put secrets here.
 pki_renewal_unit: quorate-renew
 pki_renewal_user: "{{ lookup('ansible.builtin.env', 'USER', default='root') or 'root' }}"
 pki_renewal_arguments: []
@@ -56,7 +56,7 @@ pki_user_namespace: ""
 pki_user_role: edit
 
 # Encrypted archives of pki_directory, which the playbook backup saves: their directory, the number to keep, and their passphrase.
-# Without a passphrase no archive is saved. Keep the passphrase in another place than the archives.
+# Without a passphrase no archive is saved. Store the passphrase separately from the archives.
 pki_archive_directory: "{{ cluster_topology.directory }}/snapshots"
 pki_archive_keep: 7
 pki_archive_passphrase: "{{ pki_passphrase }}"

@@ -211,7 +211,7 @@ argument_specs:
         default: 7
       pki_archive_passphrase:
         description:
-          - Passphrase of the archives. By default O(pki_passphrase). Keep it in another place than the archives.
+          - Passphrase of the archives. By default O(pki_passphrase). Store it separately from the archives.
           - An empty value is refused by C(backup), C(rotate_ca) and C(rotate_keys). Empty for none in other playbooks.
         type: str
         no_log: true

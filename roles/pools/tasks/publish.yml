@@ -9,7 +9,7 @@
     record: pool_access
     replace: true
 
-- name: Publish what new machines get
+- name: Publish the configuration for new machines
   quorate.kubernetes.pool_definitions:
     server: "{{ __pools_server }}"
     pki_directory: "{{ pools_pki_directory }}"

@@ -5,7 +5,7 @@ argument_specs:
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
-      - Finds out whether a host has to reboot, and reboots it once etcd and the API can do without it. Then waits until all its components are ready.
+      - Finds out whether a host has to reboot, and reboots it once etcd and the API can tolerate its absence. Then waits until all its components are ready.
   inventory:
     short_description: Variables to set in the inventory
     description:

@@ -18,6 +18,6 @@ remove_drain_timeout: 300
 remove_drain_emptydir: true
 remove_drain_unmanaged: false
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 remove_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 remove_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -14,7 +14,7 @@ reset_delete_pki: false
 # Whether to continue if the rest of the cluster would lose its quorum or does not answer. The rest of the cluster may be lost.
 reset_force: false
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 reset_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 reset_pki_passphrase: "{{ pki_passphrase | default('') }}"
 

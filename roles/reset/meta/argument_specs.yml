@@ -23,7 +23,7 @@ argument_specs:
         default: 10
       reset_runtime_directories:
         description:
-          - Directories with the data of pods. All mounts in them are unmounted, then they are deleted. Of a mount point or a link only the content is deleted.
+          - Directories with the data of pods. All mounts in them are unmounted, then they are deleted. A mount point or a link is only emptied.
           - By default those of kubelet, containerd, flannel and CNI.
         type: list
         elements: path

@@ -1,22 +1,22 @@
 ---
-# What to rotate: some of kubernetes, etcd, front_proxy and pools (rotate_ca), or service_account and encryption (rotate_keys). Empty for all.
+# What to rotate: some of kubernetes, etcd, front_proxy and pools (rotate_ca), or service_account and encryption (rotate_keys). By default all.
 rotate_only: []
 
 # Last stage of this run: add, use or drop. Run the playbook again to continue.
 rotate_until: drop
 
-# Seconds for which the old key for tokens is still accepted at least. It is accepted for longer if longer tokens may exist. 0 refuses it at once.
+# Minimum seconds for which the old signing key is still accepted. It is accepted for longer if longer tokens may exist. 0 refuses it at once.
 rotate_token_seconds: 3700
 
-# Whether to go on although pods or users may know only the old CA. They lose access to the API then.
+# Whether to continue although pods or users may trust only the old CA. They lose access to the API then.
 rotate_ignore_outdated_clients: false
 
 # Whether to drop the old CAs of an adopted cluster although pods or jobs still use kubeadm's credentials. They lose access then.
 rotate_ignore_kubeadm_files: false
 
-# Whether etcd and all API servers may stop together, if nothing else repairs a rotation that did not restart them.
+# Whether etcd and all API servers may restart together, if they still run with a CA that a rotation has dropped.
 rotate_accept_downtime: false
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 rotate_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 rotate_pki_passphrase: "{{ pki_passphrase | default('') }}"

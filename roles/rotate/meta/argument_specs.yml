@@ -32,14 +32,14 @@ argument_specs:
         default: drop
       rotate_token_seconds:
         description:
-          - How long the old key for service account tokens is still accepted at least. It is accepted for longer if API servers or pods allow longer
+          - Minimum time for which the old service account signing key is still accepted. It is accepted for longer if API servers or pods allow longer
             tokens, and while Secrets have tokens that it signed.
           - V(0) rejects the old key immediately.
         type: int
         default: 3700
       rotate_ignore_outdated_clients:
         description:
-          - Whether to go on although pods or users may know only the old CA. They lose access to the API then.
+          - Whether to continue although pods or users may trust only the old CA. They lose access to the API then.
         type: bool
         default: false
       rotate_ignore_kubeadm_files:
@@ -49,7 +49,7 @@ argument_specs:
         default: false
       rotate_accept_downtime:
         description:
-          - Whether etcd and all API servers may stop together, if nothing else repairs a rotation that did not restart them.
+          - Whether etcd and all API servers may restart together, if they still run with a CA that a rotation has dropped.
           - This is needed only if the key of the former etcd CA is not in the PKI directory.
         type: bool
         default: false

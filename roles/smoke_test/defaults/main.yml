@@ -11,6 +11,6 @@ smoke_test_timeout: 120
 # A CoreDNS image, which the pods of the test run. By default that of the cluster's DNS.
 smoke_test_image: "{{ addons_coredns_image | default(cluster_topology.images.coredns[__smoke_test_image_source]) }}"
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 smoke_test_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 smoke_test_pki_passphrase: "{{ pki_passphrase | default('') }}"

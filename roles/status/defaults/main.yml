@@ -12,6 +12,6 @@ status_backup_days: 7
 # Days after which the last passed drill is too old. 0 means never. A cluster without any drill gets no warning.
 status_drill_days: 30
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 status_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 status_pki_passphrase: "{{ pki_passphrase | default('') }}"

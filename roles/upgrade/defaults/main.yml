@@ -20,6 +20,6 @@ upgrade_minor: false
 # File on the control node to which the order of the changes is written, as JSON. Empty for none.
 upgrade_plan_file: ""
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 upgrade_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 upgrade_pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -7,7 +7,7 @@ workers_kube_proxy_flags: {}
 workers_kubelet_config: {}
 workers_kube_proxy_config: {}
 
-# Whether kubelet keeps memory and CPU from pods, by the size and the roles of its host. Older and adopted clusters have false.
+# Whether kubelet reserves memory and CPU for the system, based on the size and roles of its host. Older and adopted clusters have false.
 workers_reserve_resources: "{{ cluster_topology.scale.node_protection }}"
 
 # Whether pods get 30 s to stop when their host shuts down. Older and adopted clusters have false.
@@ -40,7 +40,7 @@ workers_drain_unmanaged: false
 # Running workers that are changed at the same time: a number, or a percentage.
 workers_batch: 1
 
-# PKI directory on the control node, and the passphrase of their keys. By default those of the role pki.
+# PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 workers_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 workers_pki_passphrase: "{{ pki_passphrase | default('') }}"
 

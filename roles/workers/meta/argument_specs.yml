@@ -37,7 +37,7 @@ argument_specs:
         default: {}
       workers_reserve_resources:
         description:
-          - Whether kubelet keeps memory, CPU and process IDs from pods, by the size and the roles of its host. See docs/resources.md.
+          - Whether kubelet reserves memory, CPU and process IDs for the system, based on the size and roles of its host. See docs/resources.md.
           - By default V(true) in a new cluster, and V(false) in one that was adopted or built by an earlier version.
         type: bool
       workers_graceful_shutdown:
@@ -85,7 +85,7 @@ argument_specs:
         description:
           - Whether to drain a running node before it is changed. In the playbooks C(upgrade) and C(reboot), C(upgrade_drain) decides it.
           - An empty value is refused.
-          - If it is true, C(site) also drains the nodes whose pods are outdated, such as by a former runc, and ends their remaining pods.
+          - If it is true, C(site) also drains the nodes whose pods are outdated, such as after a runc upgrade, and stops their remaining pods.
         type: bool
         default: false
       workers_drain_timeout:

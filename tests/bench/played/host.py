@@ -2,7 +2,7 @@
 
 Its state may say that it is C(dead), that it C(hangs), or which modules it C(fails).
 
-The scenario large holds its answers against those of a real host.
+The scenario large compares its answers with those of a real host.
 """
 
 from __future__ import annotations

@@ -167,7 +167,7 @@ def test_from_upstream_to_an_empty_control_node(servers, wheels, tmp_path):  # n
 
     checksums = side.folder / "inventory/artifacts.lock.txt"
     checksums.write_text(checksums.read_text().replace(sha256(b"runc runc"), "0" * 64))
-    assert "amd64/runc has another checksum than in" in side.run("check_bundle", code=2)
+    assert "amd64/runc does not match its checksum in" in side.run("check_bundle", code=2)
 
 
 def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path):  # noqa: F811
@@ -282,7 +282,7 @@ def test_charts_and_helm_cross_the_air_gap(servers, wheels, tmp_path):  # noqa: 
     rows = {"shop": row, "later": {**row, "version": "2.0.0", "enabled": False}}
     side = Side(tmp_path / "near", servers, wheels, **own_builds(addons_extra=rows, addons_helm=str(far.binary)))
 
-    assert "only those in bundle_images" in side.run("bundle")
+    assert "only if bundle_images lists them" in side.run("bundle")
 
     assert side.names("artifacts/") - keys("amd64") == {"chart-shop.shop/1.0.0/all/shop.tgz"}
     assert "changed=1" not in side.run("bundle", "--check") + side.run("check_bundle")

@@ -361,7 +361,7 @@ class TestCosign:
             f"{key}.bundle",
             json.dumps({name: base64.b64encode(value).decode() for name, value in bundle.items()}).encode(),
         )
-        with pytest.raises(ArtifactError, match="no Sigstore bundle with a certificate"):
+        with pytest.raises(ArtifactError, match="not a Sigstore bundle with a certificate"):
             examine("crio", verify=True)
 
     @pytest.mark.parametrize(

@@ -206,7 +206,7 @@ def test_helm_of_a_person_is_left_alone(node):
     ) as process:
         try:
             wait_for(lambda: node.objects("pods"), description="the upgrade")
-            assert "Somebody else's Helm has begun revision 2" in node.refusal()
+            assert "Another Helm client has started revision 2" in node.refusal()
         finally:
             process.kill()
 

@@ -134,8 +134,8 @@ def test_plain_http_needs_a_pin(new, request):
         ({"values": {"greeting": None}}, "a greeting is needed"),
         ({"values": {"replicas": "*{{ vault_word }}"}}, "unknown anchor"),
         ({"row": {"chart": ARCHIVE, "version": "2.0.0"}}, 'has "1.0.0"'),
-        ({"row": {"chart": "hosts"}}, "is no archive of a chart"),
-        ({"row": {"values_files": ["hosts"]}}, "hosts: it is no mapping"),
+        ({"row": {"chart": "hosts"}}, "is not a chart archive"),
+        ({"row": {"values_files": ["hosts"]}}, "hosts: it is not a mapping"),
     ],
 )
 def test_mistake_is_found_before_the_run(new, arguments, expected):

@@ -38,7 +38,7 @@ def test_site_refuses_a_damaged_bundle_and_installs_from_an_intact_one(tmp_path)
     refused = cluster.playbook("site")
 
     assert refused.code != 0
-    assert "kubelet has another checksum than in the manifest" in " ".join(refused.output.split())
+    assert "kubelet does not match its checksum in the manifest" in " ".join(refused.output.split())
     assert not {"artifacts", "components"} & {module for _host, module, _given in refused.calls}
 
     kubelet.write_bytes(content)

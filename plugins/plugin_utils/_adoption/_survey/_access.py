@@ -134,7 +134,7 @@ def survey_audit(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Survey
     yield ImportedSetting("masters_audit_policy", policy)
     logs_to_stdout = old_path == "-"
     destination = "the journal" if logs_to_stdout else new_path
-    yield Difference(f"The audit log moves from {show(old_path)} to {destination}. Tell your log collector.")
+    yield Difference(f"The audit log moves from {show(old_path)} to {destination}. Update your log collector.")
     if logs_to_stdout:
         yield ImportedSetting(_flag_checks.API_SERVER, {"audit-log-path": "-"})
     elif not all(host.get_flag(API_SERVER, f"audit-log-max{limit}") for limit in ("age", "backup", "size")):

@@ -72,7 +72,7 @@ def parse_document(text: str, name: str) -> dict[str, Any]:
     except yaml.YAMLError:
         document = None
     if not isinstance(document, dict) or _text_values.check_size(document):
-        raise AnswerError(f"{name} is no YAML mapping of a usual size")
+        raise AnswerError(f"{name} is too large, or is not a YAML mapping")
     return dict(json.loads(json.dumps(document, default=str)))
 
 

@@ -54,7 +54,7 @@ def survey_containerd(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[S
     if not (version and unit and _uses_default_socket(host)):
         yield Refusal(
             f"The runtime {show(host.node['runtime'])} is not containerd.service with its usual socket",
-            "Switch the node to that first",
+            "Switch the node to containerd.service first",
         )
     elif tuple(map(int, version.split("."))) < MIN_VERSION:
         yield Refusal(
@@ -104,7 +104,7 @@ def _check_config(config: Mapping[str, Any]) -> Iterator[Refusal]:
     binary_directories = {cni.get("bin_dir", ""), *cni.get("bin_dirs", ())}
     if binary_directories - {"", CNI_BINARY_DIRECTORY} or "conf_dir" in cni:
         yield Refusal(
-            "containerd has other directories for CNI than the collection",
+            "containerd uses CNI directories that differ from those of the collection",
             f"Use {CNI_BINARY_DIRECTORY} and /etc/cni/net.d",
         )
 

@@ -110,7 +110,7 @@ def _find_customisations(cluster: KubeadmCluster) -> Iterator[str]:
     if _expressions.EXPRESSION.search(corefile):
         yield "Ansible would evaluate a part of its Corefile"
     if not (_has_plugin(corefile, "health", 8080) and _has_plugin(corefile, "ready", 8181)):
-        yield "its Corefile moves or lacks health or ready"
+        yield "its Corefile lacks the plugin health or ready, or changes its address"
 
 
 def _is_default_deployment(deployment: Mapping[str, Any]) -> bool:

@@ -136,7 +136,7 @@ def _check_name_and_urls(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator
     name = host.get_flag(ETCD, "name")
     if name != host.name:
         yield Refusal(
-            f"Its member of etcd is named {show(name)}, but the collection finds a member by the name of its host",
+            f"Its etcd member is named {show(name)}, but the collection finds a member by the name of its host",
             f"Set --name={host.name} in {MANIFESTS}/etcd.yaml",
         )
     used_urls = set(host.get_flag(API_SERVER, "etcd-servers").split(","))

@@ -59,7 +59,7 @@ def import_flags(
         is_list = _LIST_FLAG.fullmatch(name)
         if not _FLAG_NAME.fullmatch(name):
             yield Refusal(
-                f"{component} has an argument that is no flag", "Start it directly, with flags as --NAME=VALUE"
+                f"{component} has an argument that is not a flag", "Start it directly, with flags as --NAME=VALUE"
             )
         elif name in required or re.fullmatch(handled, name) or defaults.get(name) == value:
             continue
@@ -71,7 +71,7 @@ def import_flags(
         elif not value or "$(" in value:
             yield Refusal(
                 f"{flag} of {component} is empty, or comes from the environment",
-                "Write its value out, or remove the flag",
+                "Give it a literal value, or remove the flag",
             )
         elif not runs_on_host and _refers_to_file(name, value):
             yield Refusal(

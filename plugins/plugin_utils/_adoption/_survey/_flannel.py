@@ -106,7 +106,7 @@ def survey_interface(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Sur
         )
     if address not in host.answer["system"]["addresses"]:
         yield Refusal(
-            f"The public address {show(address)} of flannel is no address of the host",
+            f"The public address {show(address)} of flannel is not an address of the host",
             "Let flannel use an address of the host",
         )
     elif address != host.address:

@@ -32,7 +32,7 @@ INSTALLER_REFUSALS = {
     ),
     "kubespray": Refusal(
         "Kubespray has built the host. "
-        "Its units have the names of ours, and its certificates, etcd and DNS are not those of kubeadm",
+        "Its unit names clash with those of the collection, and its certificates, etcd and DNS are not those of kubeadm",
         "Build a new cluster, and move the workloads",
     ),
 }
@@ -43,7 +43,7 @@ def check_answer(answer: Mapping[str, Any]) -> Iterator[SurveyFinding]:
     """Find what keeps the survey from describing the cluster of a host."""
     if "error" in answer:
         error = to_one_line(answer["error"]).rstrip(".")
-        yield Refusal(f"The host was not read: {error}", "Correct that. If it is no node, leave it out")
+        yield Refusal(f"The host was not read: {error}", "Correct that. If it is not a node, leave it out")
     elif answer["traces"]:
         yield INSTALLER_REFUSALS[answer["traces"][0]]
     elif "kubelet" not in answer:
@@ -97,7 +97,7 @@ def match_nodes(answers: Mapping[str, Mapping[str, Any]], proposal: Proposal) ->
             )
             proposal.add_note(refusal, original_name)
         elif node_name in hosts_by_node:
-            refusal = Refusal(f"Several hosts are the Node {show(node_name)}", "Name each machine once")
+            refusal = Refusal(f"Several hosts claim the Node {show(node_name)}", "Name each machine once")
             proposal.add_note(refusal, hosts_by_node[node_name].original_name, original_name)
         else:
             name = _choose_host_name(original_name, node_name, answer)
@@ -148,7 +148,7 @@ def _check_node(name: str, node: Mapping[str, Any], host: KubeadmHost | None) ->
         )
     if not node["addresses"] or host.address not in host.answer["system"]["addresses"]:
         return Refusal(
-            "The first InternalIP of the Node is no IPv4 address of its host",
+            "The first InternalIP of the Node is not an IPv4 address of its host",
             "Set --node-ip of kubelet. IPv4 has to be the first family",
         )
     advertised = host.get_flag(API_SERVER, "advertise-address") if host.is_master else host.address

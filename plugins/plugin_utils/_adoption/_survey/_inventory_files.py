@@ -35,7 +35,7 @@ SECTION_TITLES = {
 }
 COMMENTS = {
     "addons_coredns": "Whether the collection manages CoreDNS from adopt_finish on.",
-    "cluster_api_endpoint": "Existing kubeconfigs name it. Whatever serves it stays yours.",
+    "cluster_api_endpoint": "Existing kubeconfigs use it. The collection does not manage the load balancer behind it.",
     "cluster_api_names": "Further names in the certificates of the API servers.",
     "cluster_network": "With none, the collection leaves the pod network alone.",
     "container_runtime_config": "What differs from the defaults of containerd.",

@@ -125,7 +125,7 @@ def propose(answers: Mapping[str, Mapping[str, Any]], user_choices: Mapping[str,
 def _choose_remedy(problem: Problem) -> str:
     if re.search(r"(lies in|overlaps) cluster_(pod|service)_network", problem.what):
         return "The networks of a running cluster cannot change. Build a new cluster, and move the workloads"
-    return f"Change the cluster to fit. The advice for an inventory is: {problem.remedy}"
+    return f"Change this setting in the kubeadm cluster. In an inventory, the fix would be: {problem.remedy}"
 
 
 def _identify_cluster(

@@ -44,7 +44,7 @@ GENERAL_DIFFERENCES = (
     ),
     (
         "The CA keys move to the control node. "
-        "kubeadm join, bootstrap tokens and the signing of CertificateSigningRequests end."
+        "kubeadm join, bootstrap tokens and the signing of CertificateSigningRequests stop working."
     ),
     "Kubelets no longer renew their own certificates. Run site or renew_certificates regularly.",
     (
@@ -53,7 +53,7 @@ GENERAL_DIFFERENCES = (
     ),
     (
         "Unless a setting is carried over: profiling is off, TLS has fewer ciphers, etcd serves metrics with TLS, "
-        "and Pod Security warns of restricted."
+        "and Pod Security warns at the level restricted."
     ),
     (
         "New pods use runc, the pause image and the standard CNI plugins of the collection. "
@@ -147,7 +147,7 @@ def render_markdown(proposal: Proposal, next_commands: Sequence[str]) -> str:
             "Add your usual options, such as `--become`."
         )
         blocks.append("\n".join(["```sh", *next_commands, "```"]))
-        blocks.append("Until `adopt_finish`, `adopt_rollback` gives the cluster back to kubeadm. See docs/adopt.md.")
+        blocks.append("Until `adopt_finish`, `adopt_rollback` rolls the cluster back to kubeadm. See docs/adopt.md.")
     else:
         blocks.append("Correct what is refused, and run `adopt_survey` again.")
     return "\n\n".join(blocks) + "\n"

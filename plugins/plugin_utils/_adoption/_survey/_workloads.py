@@ -121,7 +121,7 @@ def check_daemon_sets(cluster: KubeadmCluster, daemon_sets: Sequence[Mapping[str
         yield Refusal(
             f"A controller manages the DaemonSet {name} ({show(controller)}), "
             "and would bring its pods back beside the units",
-            "Release it from the controller without deleting it, "
+            "Detach it from the controller without deleting it, "
             "and remove that label, annotation, owner or field manager",
         )
     elif HELM_ANNOTATION in daemon_set["marks"]:

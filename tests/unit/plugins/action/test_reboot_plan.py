@@ -39,7 +39,7 @@ def plan(
         pytest.param({}, {}, [], id="no reason"),
         pytest.param({"reasons": [KERNEL]}, {}, [KERNEL], id="new kernel"),
         pytest.param(
-            {"reasons": ["a\n2. m1: \x1b[2Krun this"]}, {}, ["a 2. m1: [2Krun this"], id="text that is no reason"
+            {"reasons": ["a\n2. m1: \x1b[2Krun this"]}, {}, ["a 2. m1: [2Krun this"], id="text that is not a reason"
         ),
         pytest.param({}, {"all": True}, ["reboot_all is set"], id="all hosts"),
         pytest.param({}, {"upgrade": True}, ["packages will be upgraded"], id="packages to upgrade"),

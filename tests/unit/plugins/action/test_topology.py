@@ -205,14 +205,14 @@ def test_all_problems_are_reported(playbook: Playbook) -> None:
     assert_refused(
         playbook.run(wrong),
         r'all hosts: cluster_version "1.99.0": Kubernetes 1.99 is not known; known are 1.35',
-        r"all hosts: cluster_nmae is no variable of quorate.kubernetes",
+        r"all hosts: cluster_nmae is not a variable of quorate.kubernetes",
         r'all hosts: cluster_api_port is \["6443"\], but a whole number is needed',
         r"all hosts: cluster_domain cannot be computed: .*'company_domain' is undefined",
         r"group etcd: 2 etcd members tolerate the loss of 0",
         r"group workers: there is no host in it",
-        r"group wrokers: no group of quorate.kubernetes, and w1 not in workers",
+        r"group wrokers: not a group of quorate.kubernetes, and w1 not in workers",
         r"hosts M1, m1: M1, m1 would be the same node m1",
-        r'hosts "../m4", "e\\n2", "m3;reboot": the name is no host name',
+        r'hosts "../m4", "e\\n2", "m3;reboot": the name is not a valid host name',
         r'hosts "../m4", m1: .* have the same address 192.0.2.1',
     )
 
@@ -248,9 +248,9 @@ def test_variables_of_the_command_line_and_the_play_are_checked(playbook: Playbo
     play = CHECK.replace("  any_errors_fatal: true\n", "  vars: {cluster_nmae: x, cluster_name: Prod}\n", 1)
     assert_refused(
         playbook.run(GOOD, "-e", "cluster_verison=1.37.1", "-e", "cluster_api_balanced=maybe", playbook=play),
-        "all hosts: cluster_nmae is no variable",
-        'all hosts: cluster_name "Prod" is no name',
-        "all hosts: cluster_verison is no variable",
+        "all hosts: cluster_nmae is not a variable",
+        'all hosts: cluster_name "Prod" is not a valid name',
+        "all hosts: cluster_verison is not a variable",
         'all hosts: cluster_api_balanced is "maybe"',
     )
 
@@ -288,7 +288,7 @@ def test_settings_that_would_fail_later_are_refused(playbook: Playbook, tmp_path
         r'all hosts: etcd_unit_template is "missing.j2", but there is no such template on the control node',
         rf'all hosts: addons_corefile_template is "{tmp_path}/templates", but there is no such template',
         r"all hosts: with flannel_backend, the Type of flannel's Backend is null",
-        r"hosts m1, m2, m3: artifacts_mirror \(not set\) is no URL",
+        r"hosts m1, m2, m3: artifacts_mirror \(not set\) is not a URL",
         r"host w1: artifacts_delivery pull needs artifacts_source mirror, but the source is directory",
         r"all hosts: pki_authority_days is -1, but a number of days from 2 to 36500 is needed",
         r'all hosts: masters_shutdown_delay is "soon", but a duration',
@@ -356,7 +356,7 @@ def test_artifacts_directory_is_needed_only_by_playbooks_that_install(
     wrong = {"artifacts_source": "directory", "artifacts_directory": "/nonexistent"}
     run = playbook.run({**GOOD, "all": {"vars": wrong}}, playbook=play)
     if refused:
-        assert_refused(run, 'all hosts: artifacts_directory "/nonexistent" is no folder on the control node')
+        assert_refused(run, 'all hosts: artifacts_directory "/nonexistent" is not a directory on the control node')
     else:
         assert run.connected, run.output
 
@@ -386,7 +386,7 @@ def test_a_second_playbook_in_one_call_is_refused(playbook: Playbook) -> None:
 
 
 def test_topology_is_complete_with_a_limit(playbook: Playbook) -> None:
-    # A variable that depends on the topology cannot be checked yet, and is no error.
+    # A variable that depends on the topology cannot be checked yet, and is not an error.
     run = playbook.run(
         {**GOOD, "all": {"vars": {"node_packages": {"x": "{{ cluster_topology.domain }}"}}}}, "--limit", "w1"
     )

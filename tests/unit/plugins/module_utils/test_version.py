@@ -24,7 +24,7 @@ def test_parse(text: str) -> None:
     ["", "1.37", "1", "1.37.x", "1.37.1 ", "1.37.1\n", "vv1.37.1", "1.037.1", "latest", "1.37.1/../x", "1.3\u0667.1"],
 )
 def test_invalid_versions(text: str) -> None:
-    with pytest.raises(_version.VersionError, match="is no version"):
+    with pytest.raises(_version.VersionError, match="is not a version"):
         parse(text)
 
 

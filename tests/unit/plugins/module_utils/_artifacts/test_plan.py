@@ -310,11 +310,11 @@ def test_shortage_of_space(free: int, short: bool) -> None:
         pytest.param(
             {"source": "directory", "directory": "/srv"},
             False,
-            ['artifacts_directory "/srv" is no folder'],
+            ['artifacts_directory "/srv" is not a directory'],
             id="no directory",
         ),
         pytest.param(
-            {"source": "directory"}, True, ["artifacts_directory (not set) is no folder"], id="directory not set"
+            {"source": "directory"}, True, ["artifacts_directory (not set) is not a directory"], id="directory not set"
         ),
         pytest.param(
             {"source": "mirror", "mirror": "https://a", "delivery": "pull"}, False, [], id="pull from a mirror"
@@ -322,7 +322,7 @@ def test_shortage_of_space(free: int, short: bool) -> None:
         pytest.param(
             {"source": "mirror", "mirror": "a.example.com"},
             False,
-            ['artifacts_mirror "a.example.com" is no URL'],
+            ['artifacts_mirror "a.example.com" is not a URL'],
             id="no URL",
         ),
         pytest.param(

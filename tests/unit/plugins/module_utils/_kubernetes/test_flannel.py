@@ -143,7 +143,7 @@ def test_valid_settings(settings: dict[str, Any], leases: bool) -> None:
             id="type removed",
         ),
         pytest.param(
-            {"backend": {"Type": "hostgw"}}, '"hostgw" in flannel_backend is no flannel backend', id="misspelt type"
+            {"backend": {"Type": "hostgw"}}, '"hostgw" in flannel_backend is not a flannel backend', id="misspelt type"
         ),
         pytest.param(
             {"Network": "10.0.0.0/8"},
@@ -170,7 +170,7 @@ def test_valid_settings(settings: dict[str, Any], leases: bool) -> None:
             {"SubnetMin": "10.244.1"}, 'SubnetMin in flannel_network is "10.244.1", but an IPv4 address', id="address"
         ),
         pytest.param(
-            {"subnetLen": 26}, '"subnetLen" in flannel_network is no key that flannel knows', id="misspelt key"
+            {"subnetLen": 26}, '"subnetLen" in flannel_network is not a key that flannel knows', id="misspelt key"
         ),
         pytest.param(
             {"SubnetLen": 17},
@@ -236,7 +236,7 @@ def test_parse() -> None:
     assert _flannel.parse(b'{"Network": "10.244.0.0/16"}') == {"Network": "10.244.0.0/16"}
     assert _flannel.parse(b"[", ignore_damaged=True) is None
     for damaged in (b"", b"[]", b"{"):
-        with pytest.raises(_flannel.FlannelError, match="no JSON object"):
+        with pytest.raises(_flannel.FlannelError, match="not a JSON object"):
             _flannel.parse(damaged)
 
 

@@ -32,7 +32,7 @@ def taint(key: str, effect: str = "NoSchedule", value: str = "") -> dict[str, st
         pytest.param(
             {"name": "m1", "taints": ["a=b:Sometimes"]}, "NoSchedule, PreferNoSchedule, NoExecute", id="unknown effect"
         ),
-        pytest.param({"name": "m1", "taints": [{"key": "a"}]}, "is not key=value:effect", id="taint is no text"),
+        pytest.param({"name": "m1", "taints": [{"key": "a"}]}, "is not key=value:effect", id="taint is not a string"),
     ],
 )
 def test_invalid_entries(entry: dict[str, Any], problem: str) -> None:

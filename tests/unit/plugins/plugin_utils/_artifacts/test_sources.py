@@ -569,8 +569,10 @@ class TestMirror:
     @pytest.mark.parametrize(
         ("changes", "message"),
         [
-            pytest.param({"mirror": ""}, r"artifacts_mirror \(not set\) is no URL", id="no mirror"),
-            pytest.param({"mirror": "file:///etc"}, 'artifacts_mirror "file:///etc" is no URL', id="not an HTTP URL"),
+            pytest.param({"mirror": ""}, r"artifacts_mirror \(not set\) is not a URL", id="no mirror"),
+            pytest.param(
+                {"mirror": "file:///etc"}, 'artifacts_mirror "file:///etc" is not a URL', id="not an HTTP URL"
+            ),
             pytest.param(
                 {"source": "official", "delivery": "pull"},
                 "pull needs artifacts_source mirror, but the source is official",
@@ -633,7 +635,9 @@ class TestDirectory:
 
     @pytest.mark.parametrize("folder", ["", "/nonexistent"])
     def test_missing_directory_is_an_error(self, play: Play, folder: str) -> None:
-        with pytest.raises(ArtifactError, match=r"is no folder on the control node.*PACKAGE/VERSION/ARCHITECTURE/FILE"):
+        with pytest.raises(
+            ArtifactError, match=r"is not a directory on the control node.*PACKAGE/VERSION/ARCHITECTURE/FILE"
+        ):
             play.resolve("etcd", directory=folder)
 
     def test_damaged_lock_file_is_an_error(self, play: Play) -> None:

@@ -53,10 +53,10 @@ def test_coreutils_and_the_script_accept_it(archive, top):
 @pytest.mark.parametrize(
     ("name", "attributes", "expected"),
     [
-        ("bundle/../a", {}, "no plain path"),
-        ("/bundle/a", {}, "no plain path"),
-        ("other/a", {}, "no plain path"),
-        ("bundle/a\nb", {}, "no plain path"),
+        ("bundle/../a", {}, "not a plain path"),
+        ("/bundle/a", {}, "not a plain path"),
+        ("other/a", {}, "not a plain path"),
+        ("bundle/a\nb", {}, "not a plain path"),
         ("bundle/a", {"type": tarfile.SYMTYPE, "linkname": "b"}, "link or a special file"),
         ("bundle/a", {"type": tarfile.LNKTYPE, "linkname": f"bundle/{RUNC}"}, "link or a special file"),
         ("bundle/a", {"mode": 0o4755}, "link or a special file"),
@@ -94,7 +94,7 @@ def edit_manifest(top, **values):
 @pytest.mark.parametrize(
     ("harm", "expected"),
     [
-        (lambda top: (top / RUNC).write_text("other"), "runc has another checksum"),
+        (lambda top: (top / RUNC).write_text("other"), "runc does not match its checksum"),
         (lambda top: (top / RUNC).unlink(), "runc is missing"),
         (lambda top: (top / "old").touch(), "'old' is not in the manifest"),
         (lambda top: (top / "link").symlink_to("charts"), "is a link"),
@@ -102,7 +102,7 @@ def edit_manifest(top, **values):
         (lambda top: edit_manifest(top, format=2), "too new"),
         (lambda top: edit_manifest(top, files={"../a": "0" * 64}), "manifest.json of .* is damaged"),
         (lambda top: (top / "manifest.json").write_text("[]"), "manifest.json of .* is damaged"),
-        (lambda top: (top / "manifest.json").unlink(), "is no bundle"),
+        (lambda top: (top / "manifest.json").unlink(), "is not a bundle"),
     ],
 )
 def test_damaged_directory_is_refused(top, harm, expected):
@@ -115,7 +115,7 @@ def test_run_gets_only_files_of_the_manifest(top):
     assert UnpackedBundle(str(top)).verify_file(RUNC) == str(top / RUNC)
     (top / RUNC).write_text("other")
     (top / "unlisted").touch()
-    for name, expected in {RUNC: "another checksum", "unlisted": "has no unlisted"}.items():
+    for name, expected in {RUNC: "does not match its checksum", "unlisted": "has no unlisted"}.items():
         with pytest.raises(ArtifactError, match=expected):
             UnpackedBundle(str(top)).verify_file(name)
 
@@ -198,5 +198,5 @@ def test_rclone_has_to_fit_the_control_node(tmp_path, monkeypatch):
         "control/bin/rclone"
     ]
     (other,) = {"amd64", "arm64"} - {ABOUT["architecture"]}
-    with pytest.raises(BundleError, match=f"no binary for Linux on {other}"):
+    with pytest.raises(BundleError, match=f"not a binary for Linux on {other}"):
         _control.collect_binaries([], needs_rclone=True, architecture=other)

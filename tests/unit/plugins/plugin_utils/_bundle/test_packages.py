@@ -119,7 +119,7 @@ def test_connected_machine_writes_only_plain_files_into_its_repository(name, kin
     member.type, member.linkname = kind, "b.deb"
     with tarfile.open(tmp_path / "sent.tar", "w") as tar:
         tar.addfile(member, io.BytesIO())
-    with pytest.raises(ArtifactError, match="no file of a repository"):
+    with pytest.raises(ArtifactError, match="not a file of a repository"):
         _packages.unpack(tmp_path / "sent.tar", tmp_path / "repository")
     assert [path.name for path in tmp_path.iterdir()] == ["sent.tar"]
 

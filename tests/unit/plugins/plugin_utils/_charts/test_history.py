@@ -60,5 +60,5 @@ def test_other_inputs():
 
 def test_damaged_record_is_named():
     damaged = Revision({"metadata": {"name": "shop.v1", "resourceVersion": "1"}, "data": {"release": "AAAA"}})
-    with pytest.raises(ChartError, match=r"shop\.v1 is no valid record"):
+    with pytest.raises(ChartError, match=r"shop\.v1 is not a valid record"):
         damaged.build_patch("failed", "")

@@ -1,4 +1,4 @@
-"""What the stand-in of alike workers knows. tests/unit/playbooks/test_scale.py holds its verdict against that of the tasks."""
+"""What the stand-in of alike workers knows. tests/unit/playbooks/test_scale.py compares its verdict with that of the tasks."""
 
 from __future__ import annotations
 

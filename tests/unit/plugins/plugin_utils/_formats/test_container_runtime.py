@@ -176,8 +176,8 @@ MIRROR = {"mirrors": ["https://hub.example.com"]}
         pytest.param(
             "docker", {"registries": {"docker.io": {"mirrors": ["https://a/b"]}}}, "with a path", id="path with Docker"
         ),
-        pytest.param("containerd", {"registries": {"https://quay.io": MIRROR}}, "is no HOST", id="URL as name"),
-        pytest.param("containerd", {"registries": {"../../x": MIRROR}}, "is no HOST", id="path as name"),
+        pytest.param("containerd", {"registries": {"https://quay.io": MIRROR}}, "is not HOST", id="URL as name"),
+        pytest.param("containerd", {"registries": {"../../x": MIRROR}}, "is not HOST", id="path as name"),
         pytest.param("containerd", {"registries": {"quay.io": {}}}, "", id="no settings"),
         pytest.param(
             "containerd",

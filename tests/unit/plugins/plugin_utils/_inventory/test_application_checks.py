@@ -56,7 +56,7 @@ def test_valid_settings(settings):
 )
 def test_malformed_range(text):
     [what] = problems(**{ADDRESSES: [text]})
-    assert f'"{text}", which is no address' in what
+    assert f'"{text}", which is not an address' in what
 
 
 @pytest.mark.parametrize(

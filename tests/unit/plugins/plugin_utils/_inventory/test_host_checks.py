@@ -18,7 +18,11 @@ def problems_of(inventory):
         pytest.param("Master_1 192.0.2.9 m.example.com", [], id="names that are converted"),
         pytest.param("a A", ["A+a: A, a would be the same node a"], id="only the case differs"),
         pytest.param("a_b a-b", ["a-b+a_b: a-b, a_b would be the same node a-b"], id="underscore and dash"),
-        pytest.param("a;b ../c", ["../c: the name is no host name", "a;b: the name is no host name"], id="no names"),
+        pytest.param(
+            "a;b ../c",
+            ["../c: the name is not a valid host name", "a;b: the name is not a valid host name"],
+            id="no names",
+        ),
     ],
 )
 def test_names(hosts, expected):
@@ -36,7 +40,7 @@ def test_names(hosts, expected):
         pytest.param("", None, None, "", [], id="alias"),
         pytest.param("127.0.0.1", None, None, "", [], id="forwarded port"),
         pytest.param(
-            "192.0.2.9", "x", None, "x", ['a: node_address "x" is no IPv4 address'], id="node_address is no address"
+            "192.0.2.9", "x", None, "x", ['a: node_address "x" is no IPv4 address'], id="node_address is not an address"
         ),
         pytest.param(
             "",

@@ -101,7 +101,7 @@ def test_inventory_without_problems(groups: dict[str, str]) -> None:
             {"master": "a b c", "workers": "c"},
             [
                 "group masters: there is no host in it",
-                "group master: no group of quorate.kubernetes, and a, b, c not in masters",
+                "group master: not a group of quorate.kubernetes, and a, b, c not in masters",
             ],
             id="master",
         ),
@@ -193,12 +193,18 @@ def test_problem_names_hosts_with_different_values() -> None:
             "",
             id="labels that a kubelet may set",
         ),
-        pytest.param({"node_zone": "a b"}, 'node_zone "a b" is no value', id="zone"),
-        pytest.param({"node_region": "-"}, 'node_region "-" is no value', id="region"),
-        pytest.param({"node_labels": {"a b": "c"}}, 'the key "a b" in node_labels is no key', id="key"),
-        pytest.param({"node_labels": {"a": "c d"}}, 'the value "c d" of "a" in node_labels is no value', id="value"),
+        pytest.param({"node_zone": "a b"}, 'node_zone "a b" is not a valid label value', id="zone"),
+        pytest.param({"node_region": "-"}, 'node_region "-" is not a valid label value', id="region"),
+        pytest.param({"node_labels": {"a b": "c"}}, 'the key "a b" in node_labels is not a valid key', id="key"),
         pytest.param(
-            {"node_labels": {"a": True}}, 'the value true of "a" in node_labels is no text: quote it', id="not quoted"
+            {"node_labels": {"a": "c d"}},
+            'the value "c d" of "a" in node_labels is not a valid label value',
+            id="value",
+        ),
+        pytest.param(
+            {"node_labels": {"a": True}},
+            'the value true of "a" in node_labels is not a string: quote it',
+            id="not quoted",
         ),
         pytest.param(
             {"node_labels": {"node-role.kubernetes.io/edge": "", "node-restriction.kubernetes.io/a": "b"}},
@@ -208,7 +214,7 @@ def test_problem_names_hosts_with_different_values() -> None:
         pytest.param(
             {"node_labels": {"kubernetes.io/hostname": "b"}}, "the key .* belongs to kubelet", id="label of kubelet"
         ),
-        pytest.param({"node_taints": ["gpu"]}, '"gpu" in node_taints is no taint', id="taint"),
+        pytest.param({"node_taints": ["gpu"]}, '"gpu" in node_taints is not a valid taint', id="taint"),
     ],
 )
 def test_zones_labels_and_taints(variables: dict[str, Any], expected: str) -> None:

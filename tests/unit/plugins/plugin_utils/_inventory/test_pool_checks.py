@@ -37,11 +37,11 @@ def test_text_and_empty_values_are_read_as_everywhere():
         ({"web": {**VALID, "maximum": None}}, "has no maximum"),
         ({"web": {**VALID, "maximum": -1}}, "a number of 0 or more"),
         ({"web": {**VALID, "network": ""}}, "has no network"),
-        ({"web": {**VALID, "network": "10.0.1.5/24"}}, "is no IPv4 network"),
+        ({"web": {**VALID, "network": "10.0.1.5/24"}}, "is not an IPv4 network"),
         ({"web": {**VALID, "network": "10.244.8.0/24"}}, "overlaps cluster_pod_network"),
         ({"web": {**VALID, "names": "web-')"}}, "digits, dots, dashes and *"),
         ({"node": VALID}, "also matches Node_1"),
-        ({"web": {**VALID, "labels": {"a": 1}}}, "is no text"),
+        ({"web": {**VALID, "labels": {"a": 1}}}, "is not a string"),
         (
             {"web": {**VALID, "labels": {"node-restriction.kubernetes.io/quorate-pool": "db"}}},
             "belongs to the collection",

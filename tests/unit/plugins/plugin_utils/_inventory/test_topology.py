@@ -296,16 +296,18 @@ def test_names_and_addresses_in_the_api_server_certificate() -> None:
 @pytest.mark.parametrize(
     ("settings", "what"),
     [
-        pytest.param({"cluster_name": "a/../b"}, 'cluster_name "a/../b" is no name', id="name"),
-        pytest.param({"cluster_domain": "Cluster.local"}, 'cluster_domain "Cluster.local" is no DNS name', id="domain"),
-        pytest.param({"cluster_domain": "x\ny"}, 'cluster_domain "x\\ny" is no DNS name', id="newline"),
+        pytest.param({"cluster_name": "a/../b"}, 'cluster_name "a/../b" is not a valid name', id="name"),
+        pytest.param(
+            {"cluster_domain": "Cluster.local"}, 'cluster_domain "Cluster.local" is not a DNS name', id="domain"
+        ),
+        pytest.param({"cluster_domain": "x\ny"}, 'cluster_domain "x\\ny" is not a DNS name', id="newline"),
         pytest.param(
             {"cluster_version": "1.99.0"},
             'cluster_version "1.99.0": Kubernetes 1.99 is not known',
             id="unknown version",
         ),
         pytest.param(
-            {"cluster_version": "1.37"}, "cluster_version \"1.37\": '1.37' is no version", id="no patch version"
+            {"cluster_version": "1.37"}, "cluster_version \"1.37\": '1.37' is not a version", id="no patch version"
         ),
         pytest.param(
             {"cluster_versions": {"ectd": "3.7.3"}}, 'cluster_versions names "ectd"; did you mean etcd?', id="package"
@@ -322,12 +324,12 @@ def test_names_and_addresses_in_the_api_server_certificate() -> None:
         ),
         pytest.param(
             {"cluster_versions": {"pause": 3.1}},
-            "cluster_versions says pause is 3.1, which is no text: quote it",
+            "cluster_versions says pause is 3.1, which is not a string: quote it",
             id="not quoted",
         ),
         pytest.param(
             {"cluster_versions": {"runc": "../1"}},
-            'cluster_versions says runc is "../1", which is no version',
+            'cluster_versions says runc is "../1", which is not a version',
             id="version as path",
         ),
         pytest.param(
@@ -345,7 +347,7 @@ def test_names_and_addresses_in_the_api_server_certificate() -> None:
         ),
         pytest.param(
             {"cluster_pod_network": "10.244.0.1/16"},
-            'cluster_pod_network "10.244.0.1/16" is no IPv4 network',
+            'cluster_pod_network "10.244.0.1/16" is not an IPv4 network',
             id="host bits",
         ),
         pytest.param(
@@ -373,11 +375,11 @@ def test_names_and_addresses_in_the_api_server_certificate() -> None:
             "the address lies in cluster_pod_network 192.0.2.12/30",
             id="host addresses inside, with a custom mask size",
         ),
-        pytest.param({"cluster_api_port": 0}, "cluster_api_port 0 is no port", id="port"),
+        pytest.param({"cluster_api_port": 0}, "cluster_api_port 0 is not a port", id="port"),
         pytest.param(
             {"cluster_api_local_port": 6443}, "cluster_api_local_port 6443 is also cluster_api_port", id="same port"
         ),
-        pytest.param({"cluster_api_endpoint": "kube"}, 'cluster_api_endpoint "kube" is no HOST:PORT', id="endpoint"),
+        pytest.param({"cluster_api_endpoint": "kube"}, 'cluster_api_endpoint "kube" is not HOST:PORT', id="endpoint"),
         pytest.param(
             {"cluster_api_balanced": False},
             "cluster_api_balanced is false, but there is no",
@@ -440,7 +442,7 @@ def test_invalid_etcd_version_is_reported_once() -> None:
     [problem] = _topology.find_problems(
         inventory(cluster_versions={"etcd": 3.7}, hosts={"m1": {"etcd_flags": {"nothing": 1}}})
     )
-    assert "which is no text: quote it" in problem.what
+    assert "which is not a string: quote it" in problem.what
 
 
 def test_problem_names_hosts_inside_the_pod_network() -> None:

@@ -176,7 +176,7 @@ def test_unknown_variable(name: str, remedy: str | None) -> None:
     else:
         assert problem is not None
         assert problem.remedy.startswith(remedy)
-        assert problem.what == f"{name} is no variable of quorate.kubernetes and would have no effect"
+        assert problem.what == f"{name} is not a variable of quorate.kubernetes and would have no effect"
 
 
 @pytest.mark.parametrize(
@@ -232,7 +232,7 @@ def test_check_returns_valid_values_and_problems_by_host() -> None:
     assert [(problem.hosts, problem.what) for problem in found.problems] == [
         (("m1",), 'cluster_name is ["a"], but text is needed'),
         (("m3",), "container_runtime_token is (secret), but text is needed"),
-        (("m2",), "cluster_nmae is no variable of quorate.kubernetes and would have no effect"),
+        (("m2",), "cluster_nmae is not a variable of quorate.kubernetes and would have no effect"),
     ]
     assert found.doubtful == ("etcd_colour",)
 

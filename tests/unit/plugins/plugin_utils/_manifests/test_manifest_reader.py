@@ -1,4 +1,4 @@
-"""The reader of manifests: values, documents, files, limits and messages. tests/integration/manifests holds it against kubectl."""
+"""The reader of manifests: values, documents, files, limits and messages. tests/integration/manifests compares it with kubectl."""
 
 from __future__ import annotations
 
@@ -117,12 +117,16 @@ BOMB = "[&a0 [x, x, x, x, x, x, x, x, x, x], " + ", ".join(f"&a{n + 1} [{f'*a{n}
             'line 7: Secret "a": the value of "v" in its labels',
             id="label",
         ),
-        pytest.param("kind: Kustomization\nresources: []", "line 1: a Kustomization is no object", id="Kustomization"),
-        pytest.param("resources: [a.yaml]", "line 1: a Kustomization is no object", id="Kustomization without kind"),
-        pytest.param("/srv/inventory/../manifests\n", "text: this looks like a path", id="path"),
-        pytest.param(thing(BOMB), "line 4: the aliases stand for more than 1,000,000 items", id="aliases"),
         pytest.param(
-            thing(f"[&a {'x' * 2**20}{', *a' * 40}]"), "line 4: the aliases stand for more", id="aliases of a long text"
+            "kind: Kustomization\nresources: []", "line 1: a Kustomization is not an object", id="Kustomization"
+        ),
+        pytest.param(
+            "resources: [a.yaml]", "line 1: a Kustomization is not an object", id="Kustomization without kind"
+        ),
+        pytest.param("/srv/inventory/../manifests\n", "text: this looks like a path", id="path"),
+        pytest.param(thing(BOMB), "line 4: the aliases expand to more than 1,000,000 items", id="aliases"),
+        pytest.param(
+            thing(f"[&a {'x' * 2**20}{', *a' * 40}]"), "line 4: the aliases expand to more", id="aliases of a long text"
         ),
         pytest.param(thing("[" * 64 + "]" * 64), "nested more than 64 levels", id="65 levels"),
         pytest.param(
@@ -241,10 +245,10 @@ def test_files_are_decrypted_and_named_as_the_user_names_them(files):
         ("../app/*.json", "the control node has no"),
         ("../empty", "files: its files have no object"),
         ("../dangling.yaml", "it cannot be read"),
-        ("../pipe", "it is no regular file"),
+        ("../pipe", "it is not a regular file"),
         ("../large", "more than 32 MiB"),
         ("https://example.com/a.yaml", "URLs are not read"),
-        ("", "this is no path"),
+        ("", "this is not a path"),
     ],
 )
 def test_files_that_cannot_be_used(entry, problem, files):

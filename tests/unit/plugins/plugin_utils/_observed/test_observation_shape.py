@@ -77,12 +77,12 @@ def test_complete_observation_is_valid() -> None:
 @pytest.mark.parametrize(
     ("path", "value", "expected"),
     [
-        pytest.param(["clock"], float("nan"), "observation.clock is no number", id="NaN as a number"),
-        pytest.param(["clock"], 10**400, "observation.clock is no number", id="number that is too large"),
-        pytest.param(["kernel", "memory"], 1.5, "observation.kernel.memory is no whole number", id="fraction"),
-        pytest.param(["clock"], True, "observation.clock is no number", id="Boolean as a number"),
+        pytest.param(["clock"], float("nan"), "observation.clock is not a number", id="NaN as a number"),
+        pytest.param(["clock"], 10**400, "observation.clock is not a number", id="number that is too large"),
+        pytest.param(["kernel", "memory"], 1.5, "observation.kernel.memory is not a whole number", id="fraction"),
+        pytest.param(["clock"], True, "observation.clock is not a number", id="Boolean as a number"),
         pytest.param(
-            ["components"], ["kubelet"], "observation.components is no mapping of names", id="list as a mapping"
+            ["components"], ["kubelet"], "observation.components is not a mapping of names", id="list as a mapping"
         ),
         pytest.param(
             ["components", "kubelet", "unit"],
@@ -93,15 +93,15 @@ def test_complete_observation_is_valid() -> None:
         pytest.param(
             ["files", "/etc/x", "digest"],
             {"a": 1},
-            "observation.files['/etc/x'].digest is no text",
+            "observation.files['/etc/x'].digest is not a string",
             id="mapping as text",
         ),
-        pytest.param(["compressions"], "zlib", "observation.compressions is no list", id="text as a list"),
+        pytest.param(["compressions"], "zlib", "observation.compressions is not a list", id="text as a list"),
         pytest.param(["node"], {"metadata": {}}, "observation.node.spec is missing", id="incomplete node"),
         pytest.param(
             ["node", "metadata", "labels"],
             {"a": {"b": "c"}},
-            "observation.node.metadata.labels['a'] is no text",
+            "observation.node.metadata.labels['a'] is not a string",
             id="mapping as a label",
         ),
         pytest.param(["contents"], {"/a": "x" * 5_000_000}, "observation has more than 4 MiB", id="too large"),

@@ -99,7 +99,7 @@ def test_plan(hosts: str, members: str, state: ClusterState, expected: str) -> N
     [
         pytest.param("w9", "", cluster_state({}), "w9 is neither in the inventory", id="unknown host"),
         pytest.param("w2", "", cluster_state({}), "Leave out --limit", id="host excluded by a limit"),
-        pytest.param("", "w2", cluster_state({}), "w2 is no etcd host", id="host without an etcd member"),
+        pytest.param("", "w2", cluster_state({}), "w2 is not among the etcd nodes", id="host without an etcd member"),
         pytest.param(
             "m3",
             "",

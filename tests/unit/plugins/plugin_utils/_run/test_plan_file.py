@@ -56,7 +56,7 @@ def test_differences(current, expected):
     [
         (None, "does not exist"),
         (b"\xff{", "not valid JSON"),
-        ([], "is no plan"),
+        ([], "is not a plan"),
         (plan(KUBELET, key=b""), "new cluster"),
         (plan(KUBELET, key=b"other"), "another pki directory"),
         ({**plan(KUBELET), "changes": 1}, "was changed"),

@@ -142,7 +142,7 @@ def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: boo
         ),
         pytest.param(
             {"masters_encrypted_resources": ["secrets", "*", "Secret"]},
-            ['masters_encrypted_resources names "*", "Secret", which is no resource'],
+            ['masters_encrypted_resources names "*", "Secret", which is not a resource'],
             id="invalid resource names",
         ),
         pytest.param({"artifacts_mirror": "", "artifacts_delivery": "push"}, [], id="defaults"),
@@ -151,19 +151,21 @@ def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: boo
             [],
             id="mirror",
         ),
-        pytest.param({"artifacts_source": "mirror"}, ["artifacts_mirror (not set) is no URL"], id="no mirror"),
+        pytest.param({"artifacts_source": "mirror"}, ["artifacts_mirror (not set) is not a URL"], id="no mirror"),
         pytest.param(
             {"artifacts_delivery": "pull"},
             ["artifacts_delivery pull needs artifacts_source mirror"],
             id="pull from the official source",
         ),
         pytest.param(
-            {"artifacts_source": "directory"}, ["artifacts_directory (not set) is no folder"], id="missing directory"
+            {"artifacts_source": "directory"},
+            ["artifacts_directory (not set) is not a directory"],
+            id="missing directory",
         ),
         pytest.param(
             {"artifacts_source": "directory", "artifacts_directory": "/nonexistent", "artifacts_delivery": "pull"},
             [
-                'artifacts_directory "/nonexistent" is no folder',
+                'artifacts_directory "/nonexistent" is not a directory',
                 "artifacts_delivery pull needs artifacts_source mirror",
             ],
             id="missing directory, and pull",

@@ -210,7 +210,7 @@ REFUSED = {
     "Kubespray": lambda hosts: hosts.update(w1={"traces": ["kubespray"]}),
     "Cluster API": change("api nodes w1 marks", ["cluster.x-k8s.io/machine"]),
     "w1: No host of this run has": lambda hosts: hosts.pop("w1"),
-    "Several hosts are": lambda hosts: hosts.update(w2=hosts["w1"]),
+    "Several hosts claim": lambda hosts: hosts.update(w2=hosts["w1"]),
     "No host of this run is a master": dict.clear,
     "another CA": worker("public ca.crt", certificate("other")),
     "NotReady": change("api nodes w1", {"ready": False}),
@@ -256,7 +256,7 @@ REFUSED = {
     "--config-dir": kubelet_flag("--config-dir=/srv/k"),
     "serving certificate": worker("kubelet config", {"tlsCertFile": "/srv/k.crt"}),
     "cgroupfs": containerd("SystemdCgroup = true", "SystemdCgroup = false"),
-    "directories for CNI": containerd("/opt/cni/bin", "/usr/lib/cni"),
+    "CNI directories": containerd("/opt/cni/bin", "/usr/lib/cni"),
     "containerd 1.7.24 cannot": change("api nodes w1 runtime", "containerd://1.7.24~ds1"),
     "cri-o": change("api nodes w1 runtime", "cri-o://1.36.0"),
     "KillMode": worker("containerd kill_mode", "mixed"),
@@ -416,7 +416,9 @@ def test_secrets_are_in_no_answer_and_the_user_adds_them():
 
 
 def test_error_of_a_damaged_file_does_not_quote_it():
-    with pytest.raises(_answer.AnswerError, match=r"^the configuration of kubelet is no YAML mapping of a usual size$"):
+    with pytest.raises(
+        _answer.AnswerError, match=r"^the configuration of kubelet is too large, or is not a YAML mapping$"
+    ):
         answers(worker("kubelet config", "a: [hunter2"))
 
 
