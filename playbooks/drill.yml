@@ -1,6 +1,6 @@
 ---
 # Proves that the latest backup restores: ansible-playbook -i INVENTORY quorate.kubernetes.drill
-# It restores the snapshot into a throwaway etcd, decrypts a Secret with the keys of the backup, and cleans up. The cluster is not changed.
+# It restores the snapshot into a throwaway etcd, decrypts all Secrets with the keys of the backup, and cleans up. The cluster is not changed.
 # Usual variables: drill_snapshot
 # Manual: docs/backup.md#test-a-backup-with-a-drill
 - name: Check the inventory and observe the hosts
@@ -13,7 +13,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Restore the snapshot on one member, and decrypt a Secret
+    - name: Restore the snapshot on one member, and decrypt its Secrets
       ansible.builtin.import_role:
         name: quorate.kubernetes.drill
         tasks_from: run

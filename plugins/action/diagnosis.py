@@ -255,7 +255,7 @@ def _read_control_node_versions() -> dict[str, str]:
         "system": platform.platform(),
         "collection": _read_collection_version(),
     }
-    for package in ("ansible-core", "cryptography", "jinja2"):
+    for package in ("ansible-core", "cryptography", "jinja2", "pynacl"):
         with contextlib.suppress(importlib.metadata.PackageNotFoundError):
             versions[package] = importlib.metadata.version(package)
     return versions

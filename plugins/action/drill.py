@@ -15,10 +15,13 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _drill_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _backups,
+    _fitting,
     _keys,
+    _progress,
     _snapshot,
     _snapshot_files,
 )
@@ -26,11 +29,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill import _
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill._proof import DrillError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import find_newest_snapshot_time
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import format_count
 
 ARGUMENT_SPEC: dict[str, Any] = {
-    **_backups.ARGUMENT_SPEC,
+    **_fitting.ARGUMENT_SPEC,
     "etcd": {"type": "dict", "default": {}},
     "own_encryption": {"type": "bool", "default": False},
     "snapshot": {"type": "str", "default": _backups.LATEST},
@@ -48,12 +52,15 @@ class ActionModule(_host_action.HostAction):
         result: dict[str, Any] = {"changed": False}
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
         backups = _backups.BackupLocations.from_task(arguments, task_vars)
+        if arguments["own_encryption"]:
+            arguments["api_server_flags"] = {**arguments["api_server_flags"], _value_checks.ENCRYPTION_FLAG: "own"}
+        fitter = _fitting.SnapshotFitter(backups, arguments, _cluster_topology.get_topology(task_vars), self._display)
         try:
             self._display.display("Reading the snapshot and the keys")
             with tempfile.TemporaryDirectory(dir=_run_folder.path("drill").parent) as scratch:
                 path, source = find_snapshot(backups, arguments["snapshot"], scratch=Path(scratch))
                 result.update(snapshot=path.name, source=source)
-                outcome = self._drill(path, source=source, backups=backups, arguments=arguments, task_vars=task_vars)
+                outcome = self._drill(path, source=source, fitter=fitter, scratch=Path(scratch), task_vars=task_vars)
                 result.update(outcome)
         except (DrillError, _snapshot.SnapshotError, _authority.AuthorityError, _client.StorageError, OSError) as error:
             subject = f" of {result['snapshot']} from {result['source']}" if "snapshot" in result else ""
@@ -65,33 +72,43 @@ class ActionModule(_host_action.HostAction):
         path: Path,
         *,
         source: str,
-        backups: _backups.BackupLocations,
-        arguments: Mapping[str, Any],
+        fitter: _fitting.SnapshotFitter,
+        scratch: Path,
         task_vars: dict[str, Any],
     ) -> dict[str, Any]:
-        facts = _snapshot_files.read_facts(path)
-        if facts["problem"]:
-            # A download is gone by the time somebody reads this.
-            raise DrillError(facts["problem"].replace(str(path), path.name))
-        content = _proof.summarize_snapshot(path)
+        facts, content = self._read_snapshot(path)
+        try:
+            fitted = fitter.fit(path, copy=None if self._task.check_mode else scratch / "fitted.db")
+        except _fitting.ERRORS as error:
+            raise DrillError(f"A restore would refuse it. {error}") from None
         keys = _proof.verify_keys(
             content,
-            _iter_archives(backups),
-            current=_authority.AuthorityStore(backups.pki_directory),
-            passphrase=backups.pki_passphrase,
-            own_encryption=arguments["own_encryption"],
+            _iter_archives(fitter.backups),
+            current=_authority.AuthorityStore(fitter.backups.pki_directory),
+            passphrase=fitter.backups.pki_passphrase,
+            own_encryption=fitter.has_own_encryption,
         )
 
+        # The host gets the file that a restore would send.
+        sent = content
+        if fitted.path != path:
+            facts, sent = self._read_snapshot(fitted.path)
         host = str(self._task.delegate_to or task_vars["inventory_hostname"])
-        options = arguments["etcd"]
+        options = fitter.arguments["etcd"]
         preparation = self._call_module(options, task_vars, state="prepared", size=facts["size"])
         age = _describe_age(path, source)
         if self._task.check_mode:
             lines = ["Check mode has restored nothing, so no drill has passed.", age, f"{host} has room to restore it."]
         else:
-            self._restore_on_host(path, facts=facts, content=content, host=host, options=options, task_vars=task_vars)
-            objects = format_count(content.objects, "object")
+            self._restore_on_host(
+                fitted.path, facts=facts, content=sent, host=host, options=options, task_vars=task_vars
+            )
+            objects = format_count(sent.objects, "object")
             lines = ["The drill has passed.", age, f"A throwaway etcd on {host} has served its {objects}."]
+        if fitted.path != path:
+            lines.append("It got a copy that fits the current CAs and keys, as in a restore.")
+        if fitted.decrypted:
+            lines.append(f"Each encrypted object is intact: {fitted.decrypted} in all.")
 
         result: dict[str, Any] = {name: preparation[name] for name in ("changed", "diff") if name in preparation}
         warnings = _proof.describe_untested_keys(keys)
@@ -100,6 +117,14 @@ class ActionModule(_host_action.HostAction):
         result["objects"] = content.objects
         result["statement"] = lines + _proof.build_report(content, keys)
         return result
+
+    def _read_snapshot(self, path: Path) -> tuple[_snapshot_files.SnapshotFacts, _proof.SnapshotSummary]:
+        facts = _snapshot_files.read_facts(path)
+        if facts["problem"]:
+            # A download is gone by the time somebody reads this.
+            raise DrillError(facts["problem"].replace(str(path), path.name))
+        progress = _progress.Progress(self._display.display, "Counting the objects of the snapshot")
+        return facts, _proof.summarize_snapshot(path, progress=progress)
 
     def _restore_on_host(
         self,

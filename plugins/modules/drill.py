@@ -12,7 +12,8 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Verifies a snapshot and the newest archive of the CAs and keys on the control node. Each key that the snapshot needs has to decrypt a value.
-  - Then sends the snapshot to the host, where M(quorate.kubernetes.etcd_drill) restores it into a throwaway etcd. This has to have the same values.
+  - Checks the snapshot and fits it to the current keys as M(quorate.kubernetes.restore_source) does, and fails where that would.
+  - Then sends the result to the host, where M(quorate.kubernetes.etcd_drill) restores it into a throwaway etcd. This has to have the same values.
   - No key goes to the host, and no value comes from it.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -28,6 +29,11 @@ attributes:
     details:
       - A drill leaves the host as it was. It reports a change only if it removes what an earlier drill has left.
 options:
+  api_server_flags:
+    description:
+      - The flags that the user gives the API servers. Keys that these flags name are not those of O(pki_directory).
+    type: dict
+    default: {}
   archive_directory:
     description:
       - Directory on the control node with the archives of the CAs and keys. Not used if the cluster has backup storage.
@@ -38,6 +44,17 @@ options:
       - Passphrase of the archives.
     type: str
     default: ''
+  controller_manager_flags:
+    description:
+      - The flags that the user gives the controller manager. If they change who assigns the subnets of Nodes, these are not checked.
+    type: dict
+    default: {}
+  encrypted_resources:
+    description:
+      - The resources that the API servers encrypt.
+    type: list
+    elements: str
+    default: [secrets]
   etcd:
     description:
       - Further options of M(quorate.kubernetes.etcd_drill), such as C(timeout).
@@ -46,11 +63,12 @@ options:
   own_encryption:
     description:
       - Whether the API servers have an encryption configuration of the user. A key that no archive has is then only a warning.
+      - The flag C(encryption-provider-config) in O(api_server_flags) says the same.
     type: bool
     default: false
   pki_directory:
     description:
-      - PKI directory on the control node. The archive has to have the same CAs. No key is taken from here.
+      - PKI directory on the control node. The archive has to have the same CAs. A key that is only here does not count.
     type: path
     required: true
   pki_passphrase:

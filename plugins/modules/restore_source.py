@@ -12,9 +12,9 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Verifies a snapshot on the control node, and finds the keys that decrypt its values, in O(pki_directory), in archives and in the backup storage.
-  - Fails if a key is missing, or if the CAs, keys or tokens of the control node are older than those of the snapshot. No host is contacted.
+  - Fails if a key is missing, if an object is damaged, or if the CAs, keys or tokens of the control node are older than those of the snapshot.
   - Fails if the snapshot has another service network than the inventory, or if no subnet of its Nodes is in the pod network.
-  - The snapshot itself is never changed.
+  - The snapshot itself is never changed. No host is contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -40,6 +40,11 @@ options:
       - Opens these archives, and those of the backup storage.
     type: str
     default: ""
+  confirmed:
+    description:
+      - Whether a task with O(state=prepared) follows. Then V(checked) writes the copy already, and that task reuses it unless the keys have changed.
+    type: bool
+    default: false
   controller_manager_flags:
     description:
       - The flags that the user gives the controller manager. If they change who assigns the subnets of Nodes, these are not checked.
@@ -77,6 +82,11 @@ options:
       - The options of an rclone backend, as in C(cluster_remote_settings).
     type: dict
     default: {}
+  skip_damaged:
+    description:
+      - Whether damaged objects are left out.
+    type: bool
+    default: false
   snapshot:
     description:
       - Path of the snapshot, which may be relative to the cluster directory.

@@ -13,6 +13,7 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault
@@ -42,13 +43,15 @@ class KeySearch:
         keys: those that were found, by name. Each has decrypted a sample value of the snapshot.
         found_in: where each of them was found, by name.
         missing: the required keys that were not found.
+        unproved: keys that have the name of a missing one, but decrypt none of its samples.
         searched: the sources that were read.
-        problems: a sentence for each source or file that could not be read. It might have a missing key.
+        problems: a sentence for each source or file that could not be read, and for each unproved key.
     """
 
     keys: dict[str, _encryption.EncryptionKey] = dataclasses.field(default_factory=dict)
     found_in: dict[str, str] = dataclasses.field(default_factory=dict)
     missing: list[_snapshot.RequiredKey] = dataclasses.field(default_factory=list)
+    unproved: dict[str, _encryption.EncryptionKey] = dataclasses.field(default_factory=dict)
     searched: list[str] = dataclasses.field(default_factory=list)
     problems: list[str] = dataclasses.field(default_factory=list)
 
@@ -90,6 +93,7 @@ def find_keys(
         passphrases: those to try for encrypted files of pki, pki_passphrase first.
     """
     search = KeySearch(missing=list(required_keys))
+    first_by_name: dict[str, tuple[_encryption.EncryptionKey, str]] = {}
     remaining_sources = iter(sources)
     # Check before the next source is taken, because taking it may contact the backup storage.
     while any(required.provider == _encryption.SECRETBOX for required in search.missing):
@@ -97,20 +101,37 @@ def find_keys(
         if source is None:
             break
         candidates = _read_keys(source, search, passphrases=passphrases)
+        for candidate in candidates:
+            first_by_name.setdefault(candidate.name, (candidate, source.name))
         for required in list(search.missing):
-            key = _find_matching_key(required.sample, candidates)
+            key = _find_matching_key(required, candidates)
             if key:
                 search.keys[required.name] = key
                 search.found_in[required.name] = source.name
                 search.missing.remove(required)
+
+    for required in search.missing:
+        if required.provider == _encryption.SECRETBOX and required.name in first_by_name:
+            key, source_name = first_by_name[required.name]
+            search.unproved[key.name] = key
+            search.problems.insert(0, _explain_unproved_key(required, source_name))
     return search
 
 
+def _explain_unproved_key(required: _snapshot.RequiredKey, source: str) -> str:
+    sample = show_name(required.sample.path.removeprefix("/registry/"))
+    return (
+        f"{source} has a key {show_name(required.name)}, but it does not decrypt {sample}. "
+        "Either that object is damaged, or this is another key with the same name."
+    )
+
+
 def _find_matching_key(
-    sample: _snapshot.StoredValue, candidates: Iterable[_encryption.EncryptionKey]
+    required: _snapshot.RequiredKey, candidates: Iterable[_encryption.EncryptionKey]
 ) -> _encryption.EncryptionKey | None:
+    samples = [required.sample, *required.spare_samples]
     for key in candidates:
-        if _encryption.decrypt(sample.content, key) is not None:
+        if any(_encryption.decrypt(sample.content, key) is not None for sample in samples):
             return key
     return None
 

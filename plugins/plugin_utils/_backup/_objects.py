@@ -17,6 +17,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 
 PREFIX = b"k8s\0"
+_OTHER_FORMS = (b"{", b"apiVersion:", b"\xd9\xd9\xf7")
+"""How a Secret begins in JSON, YAML and CBOR. The flag storage-media-type of the API server chooses the form."""
 
 # The number of the protobuf field of the envelope that holds the object.
 _OBJECT_FIELD = 2
@@ -46,6 +48,11 @@ def parse_data(stored: bytes) -> dict[str, bytes]:
         name = _protobuf.read_field(entry, _NAME_FIELD).decode(errors="replace")
         entries[name] = _protobuf.read_field(entry, _VALUE_FIELD)
     return entries
+
+
+def is_damaged_secret(stored: bytes) -> bool:
+    """Return whether API servers surely cannot decode a Secret."""
+    return not stored.startswith(_OTHER_FORMS) and not _unwrap(stored)
 
 
 def parse_secret_type(secret: bytes) -> str:

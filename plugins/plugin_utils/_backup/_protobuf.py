@@ -65,6 +65,9 @@ def encode_message(entries: Iterable[Field]) -> bytes:
 
 def _read_varint(message: bytes, position: int) -> tuple[int, int]:
     """Return the integer at a position, and the position after it."""
+    # Most integers have one byte, and a large snapshot has millions of them.
+    if position < len(message) and message[position] < 0x80:
+        return message[position], position + 1
     value = 0
     for index, byte in enumerate(message[position : position + 10]):
         value |= (byte & 0x7F) << 7 * index

@@ -79,33 +79,54 @@ class RestorePlan:
     Args:
         current: what the values have to fit.
         keys: the keys that decrypt the values, by name. None leaves encrypted values as they are.
+        preview: whether only the attributes are wanted. Nothing is encrypted then.
 
     Attributes:
+        decrypted: the number of values that each key has decrypted, by its name.
         encrypted: the number of values that get the current key.
         outdated: the values that are left out, because they have a CA or token that was dropped.
         renewed: Secrets that lose a token which a dropped key has signed. The controller manager gives them a new one.
         unreadable: the values that are left out because no key decrypts them, by the name of their key.
+        malformed: the Secrets that are left out because they are neither encrypted nor an object.
         root_bundle: the CAs of Kubernetes at the time of the snapshot, as PEM.
         token_versions: those of the pools at that time.
         service_networks: those that the API servers had.
         node_subnets: the pod subnets of all Nodes.
     """
 
-    def __init__(self, current: CurrentCredentials, keys: Mapping[str, _encryption.EncryptionKey] | None) -> None:
+    def __init__(
+        self,
+        current: CurrentCredentials,
+        keys: Mapping[str, _encryption.EncryptionKey] | None,
+        *,
+        preview: bool = False,
+    ) -> None:
         self._current = current
         self._keys = keys
+        self._preview = preview
+        self.decrypted: collections.Counter[str] = collections.Counter()
         self.encrypted = 0
         self.outdated: list[str] = []
         self.renewed: list[str] = []
         self.unreadable: dict[str, list[str]] = collections.defaultdict(list)
+        self.malformed: list[str] = []
         self.root_bundle = b""
         self.token_versions: dict[str, int] = {}
         self.service_networks: list[_objects.Network] = []
         self.node_subnets: list[_objects.Network] = []
 
     @property
-    def has_changes(self) -> bool:
-        return bool(self.encrypted or self.outdated or self.renewed or self.unreadable)
+    def without_key(self) -> dict[str, list[str]]:
+        """The unreadable values whose key has decrypted no other value either."""
+        return {name: paths for name, paths in self.unreadable.items() if not self.decrypted[name]}
+
+    def list_damaged(self, *, except_keys: Collection[str] = ()) -> list[str]:
+        """List the values that are left out although no key is missing."""
+        damaged = list(self.malformed)
+        for name, paths in self.unreadable.items():
+            if self.decrypted[name] and name not in except_keys:
+                damaged += paths
+        return sorted(damaged)
 
     def transform(self, value: _snapshot.StoredValue) -> bytes | None:
         """Return the content to restore in place of a value, or None to leave it out."""
@@ -113,6 +134,9 @@ class RestorePlan:
             return value.content
         encryption = _encryption.parse_prefix(value.content)
         if encryption is None:
+            if value.resource == "secrets" and _objects.is_damaged_secret(value.content):
+                self.malformed.append(value.path)
+                return None
             return self._transform_plain(value, value.content, former_key=None)
         if self._keys is None:
             return value.content
@@ -123,6 +147,7 @@ class RestorePlan:
         if plain is None:
             self.unreadable[key_name].append(value.path)
             return None
+        self.decrypted[key_name] += 1
         return self._transform_plain(value, plain, former_key=key)
 
     def _transform_plain(
@@ -142,6 +167,8 @@ class RestorePlan:
         if key != former_key:
             self.encrypted += 1
         elif not needs_new_token:
+            return value.content
+        if self._preview:
             return value.content
         return _encryption.encrypt(plain, key) if key else plain
 
@@ -191,6 +218,9 @@ class RestorePlan:
     def _has_invalid_token(self, secret: bytes) -> bool:
         """Return whether a Secret has a service account token of a dropped signing key, and can get a new one."""
         if self._current.signing_keys is None:
+            return False
+        # This search is much quicker than parsing each Secret.
+        if _tokens.SECRET_TYPE.encode() not in secret:
             return False
         if _objects.parse_secret_type(secret) != _tokens.SECRET_TYPE or _objects.is_immutable(secret):
             return False

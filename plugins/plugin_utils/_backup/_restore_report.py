@@ -40,11 +40,27 @@ def describe_changes(plan: _restore_plan.RestorePlan, search: _keys.KeySearch) -
             "These Secrets get a new token, because a dropped key signed the old one. "
             f"Update the clients that use them: {_format_paths(plan.renewed)}."
         )
-    for name, paths in plan.unreadable.items():
+    for name, paths in plan.without_key.items():
         yield (
-            f"LOST FOR GOOD, because the key {show_name(name)} is lost: {_format_resource_counts(paths)}. "
+            f"LOST FOR GOOD, because no key {show_name(name)} decrypts them: {_format_resource_counts(paths)}. "
             f"The cluster will not have {_format_paths(paths)}."
         )
+    damaged = plan.list_damaged()
+    if damaged:
+        yield f"LEFT OUT, because they are damaged. Create them again: {_format_paths(damaged, most=len(damaged))}."
+
+
+def explain_damage(paths: Sequence[str]) -> str:
+    """Name the damaged objects, and say what the user can do. Return an empty string if there are none."""
+    if not paths:
+        return ""
+    return (
+        f"These objects are damaged, so API servers could not read them: {_format_paths(paths)}. "
+        "No key is missing for them. The checksum of the snapshot is right, so etcd had them like this.\n"
+        "If the cluster still has them, delete each with 'etcdctl del /registry/NAME', because kubectl cannot. "
+        "Then create them again, and run backup. An older snapshot may have them intact.\n"
+        "To restore everything else, run restore with -e restore_skip_damaged=true"
+    )
 
 
 def explain_missing_keys(
@@ -78,9 +94,10 @@ def explain_missing_keys(
         "and set its pki_archive_passphrase. Or choose another snapshot."
     )
     names = ",".join(show_name(name) for name in unreadable)
+    or_damaged = ", or the objects are damaged" if search.unproved else ""
     lines.append(
-        "If the keys are lost for good, nobody can read these values. "
-        f"To restore everything else, add -e restore_lost_keys={names}"
+        f"If the keys are lost for good{or_damaged}, nobody can read these values. "
+        f"To restore everything else, run restore with -e restore_lost_keys={names}"
     )
     return "\n".join(lines)
 
@@ -139,9 +156,9 @@ def _compare_pod_networks(plan: _restore_plan.RestorePlan, pods: Sequence[str]) 
     return reasons
 
 
-def _format_paths(paths: Sequence[str]) -> str:
+def _format_paths(paths: Sequence[str], *, most: int = 2 * MAX_SHOWN) -> str:
     names = [path.removeprefix("/registry/") for path in paths]
-    return show_hosts(names, most=2 * MAX_SHOWN)
+    return show_hosts(names, most=most)
 
 
 def _format_resource_counts(paths: Sequence[str]) -> str:

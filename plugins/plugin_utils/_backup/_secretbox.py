@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the secretbox of NaCl, with which API servers encrypt values.
 
-It is XSalsa20 with Poly1305, and the library C(cryptography) has only Poly1305. Salsa20 computes many blocks at once
-here: each of its 16 words is one large integer, with a lane of 64 bits for each block. That is fast enough for all
-Secrets of a cluster.
+It is XSalsa20 with Poly1305. PyNaCl computes it. The rest of this file is for a control node that lacks PyNaCl, and has
+to restore a cluster anyway. The library C(cryptography) has only Poly1305. Salsa20 computes many blocks at once here:
+each of its 16 words is one large integer, with a lane of 64 bits for each block.
 """
 
 from __future__ import annotations
@@ -19,6 +19,19 @@ from collections.abc import Sequence
 
 with contextlib.suppress(ImportError):  # _x509.py reports it.
     from cryptography.hazmat.primitives.poly1305 import Poly1305
+
+try:
+    from nacl.bindings import crypto_secretbox, crypto_secretbox_open
+    from nacl.exceptions import CryptoError
+except ImportError:
+    HAS_PYNACL = False
+else:
+    HAS_PYNACL = True
+
+MISSING_PYNACL = (
+    "The control node lacks the Python library PyNaCl, so a snapshot with many Secrets takes minutes longer. "
+    "Install the collection's requirements.txt for the Python that runs Ansible."
+)
 
 KEY_BYTES = 32
 NONCE_BYTES = 24
@@ -48,6 +61,8 @@ _STEPS = 10 * _list_double_round_steps()
 
 def seal(message: bytes, *, key: bytes, nonce: bytes) -> bytes:
     """Encrypt a message. Return the authentication tag, followed by the ciphertext."""
+    if HAS_PYNACL:
+        return crypto_secretbox(message, nonce, key)
     stream = _generate_stream(key, nonce, KEY_BYTES + len(message))
     encrypted = _xor(message, stream[KEY_BYTES:])
     return Poly1305.generate_tag(stream[:KEY_BYTES], encrypted) + encrypted
@@ -57,6 +72,11 @@ def unseal(box: bytes, *, key: bytes, nonce: bytes) -> bytes | None:
     """Decrypt a message. Return None if another key has sealed it, or if it was changed."""
     if len(key) != KEY_BYTES or len(nonce) != NONCE_BYTES:
         return None
+    if HAS_PYNACL:
+        try:
+            return crypto_secretbox_open(box, nonce, key)
+        except CryptoError:
+            return None
     tag = box[:TAG_BYTES]
     encrypted = box[TAG_BYTES:]
     stream = _generate_stream(key, nonce, KEY_BYTES + len(encrypted))

@@ -14,11 +14,13 @@ from __future__ import annotations
 import collections
 import contextlib
 import dataclasses
+import functools
 import hashlib
+import itertools
 import mmap
 import os
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
@@ -31,6 +33,7 @@ CONTENT_FIELD = 5
 
 TOMBSTONE = b"t"
 _REVISION_BYTES = 17
+_SPARE_SAMPLES = 8
 
 _RESOURCE = re.compile(r"/registry/(services/[^/]+|[^/]*\.[^/]*/[^/]+|[^/]+)")
 
@@ -46,7 +49,7 @@ class StoredValue:
     path: str
     content: bytes = dataclasses.field(repr=False)
 
-    @property
+    @functools.cached_property
     def resource(self) -> str:
         """The resource, such as C(secrets) or C(example.com/widgets). Empty if it is no Kubernetes object."""
         match = _RESOURCE.match(self.path)
@@ -62,21 +65,31 @@ class RequiredKey:
         name: the name of the key.
         resources: the number of values that it encrypts, by resource.
         sample: one of these values: the smallest Secret, or the smallest value if there is no Secret.
+        spare_samples: the first of these values. They identify the key if the sample is damaged.
     """
 
     provider: str
     name: str
     resources: Mapping[str, int]
     sample: StoredValue
+    spare_samples: Sequence[StoredValue] = ()
 
 
-def read_values(path: Path) -> Iterator[StoredValue]:
+Change = Callable[[StoredValue], bytes | None]
+"""Returns the new content of a value, or None to leave it out."""
+
+OnProgress = Callable[[float], None] | None
+"""Gets the fraction of the values that were read."""
+
+
+def read_values(path: Path, *, progress: OnProgress = None) -> Iterator[StoredValue]:
     """Yield the values that etcd has after a restore, in the order in which they were written.
 
     The checksum of the file is not verified.
     """
     with _open_database(path) as database:
-        for _revision, _record, value in _read_live_records(database):
+        for _revision, record in _read_records(database, _find_live_revisions(database), progress):
+            value = _parse_record(record)
             if value.path:
                 yield value
 
@@ -85,6 +98,7 @@ def list_required_keys(stored_values: Iterable[StoredValue]) -> list[RequiredKey
     """List the keys that encrypt values of Kubernetes, sorted by provider and name."""
     counts: dict[tuple[str, str], collections.Counter[str]] = collections.defaultdict(collections.Counter)
     samples: dict[tuple[str, str], StoredValue] = {}
+    spares: dict[tuple[str, str], list[StoredValue]] = collections.defaultdict(list)
     for value in stored_values:
         key = _encryption.parse_prefix(value.content)
         if not key or not value.resource:
@@ -92,12 +106,14 @@ def list_required_keys(stored_values: Iterable[StoredValue]) -> list[RequiredKey
         counts[key][value.resource] += 1
         if key not in samples or _rank_sample(value) < _rank_sample(samples[key]):
             samples[key] = value
+        if len(spares[key]) < _SPARE_SAMPLES:
+            spares[key].append(value)
 
     required_keys = []
     for key in sorted(counts):
         provider, name = key
         resources = dict(sorted(counts[key].items()))
-        required_keys.append(RequiredKey(provider, name, resources=resources, sample=samples[key]))
+        required_keys.append(RequiredKey(provider, name, resources, sample=samples[key], spare_samples=spares[key]))
     return required_keys
 
 
@@ -106,21 +122,31 @@ def _rank_sample(value: StoredValue) -> tuple[bool, int]:
     return value.resource != "secrets", len(value.content)
 
 
-def copy(source: Path, target: Path, *, change: Callable[[StoredValue], bytes | None]) -> None:
-    """Copy a snapshot without its former revisions. C(change) returns each new content, or None to leave it out."""
+def copy(source: Path, target: Path, *, change: Change, progress: OnProgress = None) -> None:
+    """Copy a snapshot with changed values, and without its former revisions."""
     with _open_database(source) as database:
-
-        def read_bucket(name: bytes) -> Iterator[_bolt.Item]:
-            if name == RECORDS_BUCKET:
-                return _change_records(database, change)
-            return database.read_items(name)
-
-        buckets = ((name, read_bucket(name)) for name in database.list_buckets())
-        write(target, buckets)
+        records = _read_records(database, _find_live_revisions(database), progress)
+        _write_copy(database, target, _change_records(records, change))
 
 
-def _change_records(database: _bolt.Database, change: Callable[[StoredValue], bytes | None]) -> Iterator[_bolt.Item]:
-    for revision, record, value in _read_live_records(database):
+def copy_if_changed(source: Path, target: Path, *, change: Change, progress: OnProgress = None) -> bool:
+    """Do what L(copy) does, but only if a value changes. Return whether one has. C(change) gets each value once."""
+    with _open_database(source) as database:
+        revisions = _find_live_revisions(database)
+        records = _read_records(database, revisions, progress)
+        for index, item in enumerate(records):
+            replacement = list(_change_records([item], change))
+            if replacement != [item]:
+                before = itertools.islice(_read_records(database, revisions), index)
+                after = _change_records(records, change)
+                _write_copy(database, target, itertools.chain(before, replacement, after))
+                return True
+    return False
+
+
+def _change_records(records: Iterable[_bolt.Item], change: Change) -> Iterator[_bolt.Item]:
+    for revision, record in records:
+        value = _parse_record(record)
         content = change(value)
         if content == value.content:
             yield revision, record
@@ -128,6 +154,12 @@ def _change_records(database: _bolt.Database, change: Callable[[StoredValue], by
             fields = dict(_protobuf.parse_fields(record))
             fields[CONTENT_FIELD] = content
             yield revision, _protobuf.encode_message(sorted(fields.items()))
+
+
+def _write_copy(database: _bolt.Database, target: Path, records: Iterator[_bolt.Item]) -> None:
+    buckets = {name: database.read_items(name) for name in database.list_buckets()}
+    buckets[RECORDS_BUCKET] = records
+    write(target, buckets.items())
 
 
 def write(path: Path, buckets: Iterable[tuple[bytes, Iterable[_bolt.Item]]]) -> None:
@@ -139,7 +171,10 @@ def write(path: Path, buckets: Iterable[tuple[bytes, Iterable[_bolt.Item]]]) -> 
             checksum = hashlib.file_digest(file, "sha256").digest()
             file.write(checksum)
     except OSError as error:
-        raise SnapshotError(f"{path} cannot be written on the control node: {error.strerror}.") from None
+        raise SnapshotError(
+            f"{path} cannot be written on the control node: {error.strerror}. "
+            "Make room for a copy of the snapshot, or set ANSIBLE_LOCAL_TEMP to another directory."
+        ) from None
 
 
 @contextlib.contextmanager
@@ -156,18 +191,28 @@ def _open_database(path: Path) -> Iterator[_bolt.Database]:
         raise SnapshotError(f"{path} is damaged, or is no etcd snapshot: {error}. Use another snapshot.") from None
 
 
-def _read_live_records(database: _bolt.Database) -> Iterator[tuple[bytes, bytes, StoredValue]]:
-    """Yield the revision, the record and the value of each path that exists.
-
-    An earlier restore has left a record with an empty path.
-    """
+def _find_live_revisions(database: _bolt.Database) -> set[bytes]:
+    """Return the last revision of each path that exists."""
     last_revisions = {}
     for revision, record in database.read_items(RECORDS_BUCKET):
-        last_revisions[_protobuf.read_field(record, PATH_FIELD)] = revision
-    live_revisions = {revision for revision in last_revisions.values() if revision[_REVISION_BYTES:] != TOMBSTONE}
+        # etcd writes the path first, so the rest of the record need not be parsed.
+        paths = (value for number, value in _protobuf.parse_fields(record) if number == PATH_FIELD)
+        last_revisions[next(paths, b"")] = revision
+    return {revision for revision in last_revisions.values() if revision[_REVISION_BYTES:] != TOMBSTONE}
 
+
+def _read_records(database: _bolt.Database, revisions: set[bytes], progress: OnProgress = None) -> Iterator[_bolt.Item]:
+    count = 0
     for revision, record in database.read_items(RECORDS_BUCKET):
-        if revision in live_revisions:
-            path = _protobuf.read_field(record, PATH_FIELD).decode(errors="replace")
-            content = _protobuf.read_field(record, CONTENT_FIELD)
-            yield revision, record, StoredValue(path, content)
+        if revision in revisions:
+            yield revision, record
+            count += 1
+            if progress:
+                progress(count / len(revisions))
+
+
+def _parse_record(record: bytes) -> StoredValue:
+    """Return the value in a record. An earlier restore has left one with an empty path."""
+    fields = {number: value for number, value in _protobuf.parse_fields(record) if isinstance(value, bytes)}
+    path = fields.get(PATH_FIELD, b"").decode(errors="replace")
+    return StoredValue(path, fields.get(CONTENT_FIELD, b""))

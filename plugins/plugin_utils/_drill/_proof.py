@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the checks of the playbook drill, which tests that a backup can be restored.
 
-The control node reads the snapshot itself, and decrypts one value for each key. The throwaway etcd has to have the same
-values. So only their digests come from the host, and no key goes there.
+They add to those of a restore, in _backup/_fitting.py. The archives alone have to have each key, and the throwaway etcd
+has to have the values of the file. Only their digests come from the host, and no key goes there.
 """
 
 from __future__ import annotations
@@ -65,13 +65,13 @@ class ArchivedKeys:
     user_keys: Sequence[_snapshot.RequiredKey]
 
 
-def summarize_snapshot(path: Path) -> SnapshotSummary:
+def summarize_snapshot(path: Path, *, progress: _snapshot.OnProgress = None) -> SnapshotSummary:
     """Count the objects of a snapshot and choose sample values, without holding all of them in memory."""
     resources: collections.Counter[str] = collections.Counter()
     samples: list[_snapshot.StoredValue] = []
 
     def read_and_count() -> Iterator[_snapshot.StoredValue]:
-        for value in _snapshot.read_values(path):
+        for value in _snapshot.read_values(path, progress=progress):
             resources[value.resource] += 1
             if value.resource == SECRETS and not samples:
                 samples.append(value)

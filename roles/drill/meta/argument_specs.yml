@@ -5,7 +5,7 @@ argument_specs:
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
-      - Restores a snapshot into a throwaway etcd, and decrypts a Secret with the keys of the backup. The playbooks C(drill) and C(schedule_drill) use it.
+      - Restores a snapshot into a throwaway etcd, and decrypts all Secrets with the keys of the backup. The playbooks C(drill) and C(schedule_drill) use it.
   inventory:
     short_description: Variables to set in the inventory
     description:

@@ -13,13 +13,14 @@
     required: false
   register: __drill_etcd
 
-- name: Restore the snapshot into a throwaway etcd, and decrypt a Secret
+- name: Check the snapshot as a restore does, and restore it into a throwaway etcd
   quorate.kubernetes.drill:
+    api_server_flags: "{{ hostvars[__drill_master].masters_api_server_flags | default({}) | quorate.kubernetes.as_mapping }}"
     archive_directory: "{{ pki_archive_directory | default(cluster_topology.directory ~ '/snapshots') }}"
     archive_passphrase: "{{ pki_archive_passphrase | default(pki_passphrase) | default('') }}"
+    controller_manager_flags: "{{ hostvars[__drill_master].masters_controller_manager_flags | default({}) | quorate.kubernetes.as_mapping }}"
+    encrypted_resources: "{{ __drill_resources if __drill_encrypts | bool else [] }}"
     etcd: {timeout: "{{ drill_timeout }}"}
-    own_encryption: >-
-      {{ 'encryption-provider-config' in hostvars[cluster_topology.masters[0]].masters_api_server_flags | default({}) | quorate.kubernetes.as_mapping }}
     pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
     pki_passphrase: "{{ pki_passphrase | default('') }}"
     remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"

@@ -3,6 +3,10 @@
 __drill_host: "{{ (ansible_play_hosts | select('in', __drill_followers) | list + ansible_play_hosts) | first }}"
 __drill_followers: "{{ __drill_etcd.members | default([]) | selectattr('healthy') | rejectattr('leader') | map(attribute='name') | list }}"
 
+__drill_master: "{{ cluster_topology.masters | first }}"
+__drill_encrypts: "{{ hostvars[__drill_master].masters_encryption | default(true) }}"
+__drill_resources: "{{ hostvars[__drill_master].masters_encrypted_resources | default(['secrets']) | quorate.kubernetes.as_list }}"
+
 __drill_not_recorded: The drill of a named snapshot is not recorded for status and the alerts.
 
 __drill_timer:

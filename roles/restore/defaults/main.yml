@@ -12,5 +12,8 @@ restore_older_keys: false
 # Names of encryption keys that are lost for good. The objects that they encrypt are left out. Set it for one run only.
 restore_lost_keys: []
 
+# Whether to leave out the objects that are damaged in the snapshot, and restore the rest. Set it for one run only.
+restore_skip_damaged: false
+
 # Path of the copy of the snapshot on the members. It is deleted after the restore.
 restore_path: /var/lib/quorate/restore.db

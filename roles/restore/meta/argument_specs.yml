@@ -34,6 +34,12 @@ argument_specs:
           - CAs, keys and tokens that were dropped since then become valid again. The run lists them.
         type: bool
         default: false
+      restore_skip_damaged:
+        description:
+          - Whether to leave out the objects that are damaged in the snapshot, and restore the rest. Set it for one run only, as an extra variable.
+          - The run names each of them.
+        type: bool
+        default: false
       restore_lost_keys:
         description:
           - Names of encryption keys that are lost for good, as a list or separated by commas. Set it for one run only, as an extra variable.

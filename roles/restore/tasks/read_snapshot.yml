@@ -3,6 +3,8 @@
   quorate.kubernetes.restore_source:
     snapshot: "{{ __restore_name }}"
     state: "{{ __restore_wanted }}"
+    confirmed: "{{ restore_confirmed == cluster_topology.name }}"
+    skip_damaged: "{{ restore_skip_damaged }}"
     older_keys: "{{ restore_older_keys }}"
     lost_keys: "{{ restore_lost_keys | quorate.kubernetes.as_declared('restore_lost_keys') }}"
     snapshot_directory: "{{ __restore_snapshots }}"

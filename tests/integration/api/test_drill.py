@@ -14,12 +14,19 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+    _encryption,
+    _objects,
+    _secretbox,
+    _snapshot,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
 
 from . import harness
 
 PASSPHRASE, PASSWORD = "passphrase of the archive", "password-of-the-shop"
+LARGE = os.urandom(900_000)
 NAME = "20261121T120000Z"
 
 
@@ -51,7 +58,12 @@ class Backup:
             "etcd": etcd,
         }
         variables = {
-            "cluster_topology": {"directory": self.folder, "remote": {"path": remote} if remote else {}},
+            "cluster_topology": {
+                "directory": self.folder,
+                "remote": {"path": remote} if remote else {},
+                "network": {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]},
+                "pools": {},
+            },
             "passphrase": PASSPHRASE,
         }
         play = {
@@ -99,6 +111,8 @@ def saved(tmp_path_factory: pytest.TempPathFactory) -> Backup:
         running, api_flags=[f"--encryption-provider-config={running}/encryption.json"]
     ) as cluster:
         cluster.kubectl("create", "secret", "generic", "database", f"--from-literal=password={PASSWORD}")
+        (running / "large").write_bytes(LARGE)
+        cluster.kubectl("create", "secret", "generic", "large", f"--from-file=data={running}/large")
         [endpoint] = set(re.findall(r'"advertise-client-urls":\["([^"]+)"', (running / "etcd.log").read_text()))
         etcdctl = [str(harness.program("etcd", "etcdctl")), f"--endpoints={endpoint}"]
         # So that the snapshot is sent in two parts.
@@ -157,3 +171,20 @@ def test_with_a_remote_only_its_files_count(backup: Backup, tmp_path: Path) -> N
     assert (result["code"], result.get("source")) == (0, str(remote)), result["output"]
     assert f"in {remote} decrypts a Secret" in " ".join(result["statement"])
     assert not (backup.folder / "snapshots").exists()
+
+
+@pytest.mark.parametrize("has_pynacl", [True, False])
+def test_cipher_is_that_of_the_api_server(saved: Backup, monkeypatch: pytest.MonkeyPatch, has_pynacl: bool) -> None:
+    monkeypatch.setattr(_secretbox, "HAS_PYNACL", has_pynacl)
+    key = _encryption.EncryptionKey.from_entry(saved.key)
+    data = {}
+    for value in _snapshot.read_values(saved.folder / f"snapshots/{NAME}.db"):
+        if value.resource == "secrets":
+            plain = _encryption.decrypt(value.content, key)
+            assert plain
+            assert not _objects.is_damaged_secret(plain)
+            data.update(_objects.parse_data(plain))
+            stored = value.content.partition(f":{key.name}:".encode())[2]
+            nonce = stored[: _secretbox.NONCE_BYTES]
+            assert nonce + _secretbox.seal(plain, key=key.secret, nonce=nonce) == stored
+    assert data == {"password": PASSWORD.encode(), "data": LARGE}

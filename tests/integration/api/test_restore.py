@@ -82,7 +82,7 @@ def entry_of(cluster, path, name):
     return read()
 
 
-def prepare(folder, snapshot):
+def prepare(folder, snapshot, **options):
     """Run the module restore_source, and keep the file that it returns."""
     network = {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]}
     topology = {"directory": str(folder), "remote": {}, "network": network, "pools": {"web": {"token_version": 2}}}
@@ -93,8 +93,10 @@ def prepare(folder, snapshot):
         "pki_directory": f"{folder}/pki",
         "archive_passphrase": "passphrase",
         **places,
+        **options,
     }
     tasks = [
+        {"quorate.kubernetes.restore_source": {**arguments, "state": "checked", "confirmed": True}},
         {"quorate.kubernetes.restore_source": arguments, "register": "source"},
         {"command": f"cp {{{{ source.path }}}} {folder}/prepared.db"},
     ]
@@ -104,6 +106,7 @@ def prepare(folder, snapshot):
     done = subprocess.run(
         ["ansible-playbook", folder / "play.yml"], env=environment, capture_output=True, text=True, check=False
     )
+    (folder / "play.log").write_text(done.stdout + done.stderr)
     assert done.returncode == 0, done.stdout + done.stderr
     return folder / "prepared.db"
 
@@ -201,6 +204,37 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         etcd("etcdctl", f"--endpoints={cluster.etcd}", "snapshot", "save", after / "again.db")
     etcd("etcdutl", "snapshot", "status", after / "again.db")
     assert [value.content for value in _snapshot.read_values(after / "again.db") if value.path == "/last"] == [b"1"]
+
+
+@pytest.mark.long
+def test_advice_for_a_damaged_secret_works_also_without_pynacl(tmp_path, monkeypatch):
+    snapshot, before, after = tmp_path / "20260101T000000Z.db", tmp_path / "before", tmp_path / "after"
+    path = "/registry/secrets/kube-system/broken"
+    authority, old = make_pki(before)
+    with start(before, authority, old) as cluster:
+        cluster.create(secret("intact", data={"a": LARGE}), secret("broken"))
+        endpoint = f"--endpoints={cluster.etcd}"
+        put = [harness.program("etcd", "etcdctl"), endpoint, "put", path]
+        subprocess.run(put, input=stored(cluster)[path][:-1], capture_output=True, check=True)
+        etcd("etcdctl", endpoint, "snapshot", "save", snapshot)
+
+        with pytest.raises(AssertionError, match="Error from server"):
+            cluster.kubectl("delete", "secret", "broken", "--namespace=kube-system")
+        etcd("etcdctl", endpoint, "del", path)
+        cluster.create(secret("broken"))
+        assert len(cluster.kubectl("get", "secrets", "--namespace=kube-system", "--output=name").split()) == 2
+    archive = _archive.create_archive(_archive.read_directory(old.directory), "passphrase")
+    snapshot.with_suffix(".pki.vault").write_bytes(archive)
+
+    (tmp_path / "nacl.py").write_text("raise ImportError")
+    monkeypatch.setenv("PYTHONPATH", str(tmp_path), prepend=os.pathsep)
+    authority, new = make_pki(after)
+    prepared = prepare(after, snapshot, skip_damaged=True)
+    assert "PyNaCl" in (after / "play.log").read_text()
+    etcd("etcdutl", "snapshot", "restore", prepared, f"--data-dir={after}/etcd")
+    with start(after, authority, new) as cluster:
+        [restored] = cluster.api.get(f"{SYSTEM}/secrets")["items"]
+        assert (restored["metadata"]["name"], restored["data"]) == ("intact", {"a": LARGE})
 
 
 def pod(name, *, node, labels=None, owner="ReplicaSet"):

@@ -122,7 +122,10 @@ def restore(run: Run) -> None:
         "pki_directory": run.checkout.pki_directory,
         "archive_passphrase": PASSPHRASE,
         "older_keys": run.wants_older_keys,
+        "confirmed": True,
     }
+    # Ansible would have deleted it after the last run.
+    Path(cluster.directory, restore_source.RESULT_FILE).unlink(missing_ok=True)
     snapshot = run.call(restore_source, snapshot=choices[run.step.value("restore_snapshot")], **options)["snapshot"]
     _require_reachable_hosts(run)
     if len(run.masters) < cluster.setup.masters:

@@ -215,6 +215,6 @@ def _create_action(plugin, arguments: dict):
     """Create an action with the few attributes that it needs of Ansible."""
     action = object.__new__(plugin.ActionModule)
     action._task = SimpleNamespace(args=arguments, check_mode=False)
-    action._display = SimpleNamespace(display=lambda _message: None)
+    action._display = SimpleNamespace(display=lambda _message: None, warning=lambda _message: None)
     action.notes = SimpleNamespace(add=lambda **_change: None)
     return action

@@ -128,3 +128,11 @@ def test_snapshot_with_other_networks_is_refused(store, tmp_path):
     backup(store, 1, {"/registry/minions/w1": snapshots.with_networks(_objects.POD_CIDRS_FIELD, "10.128.1.0/24")})
     code, output = preflight(tmp_path)
     assert (code, "Nothing was changed" in output, "10.128.1.0/24" in output) == (2, True, True), output
+
+
+@pytest.mark.long
+def test_damaged_secret_is_left_out_on_request(store, tmp_path):
+    damaged = snapshots.encrypted(b"secret", store.read_encryption_keys()[0])[:-1]
+    backup(store, 1, {"/registry/secrets/shop/broken": damaged})
+    code, output = preflight(tmp_path, "-e", "restore_skip_damaged=true")
+    assert (code, "secrets/shop/broken" in output) == (0, True), output

@@ -70,6 +70,14 @@ def test_key_with_the_right_name_counts_only_if_it_decrypts():
     }
 
 
+def test_damaged_sample_does_not_hide_its_key():
+    whole = snapshots.encrypted(b"secret", FIRST)
+    needs = _snapshot.list_required_keys(
+        _snapshot.StoredValue(f"/registry/secrets/a/{len(content)}", content) for content in (whole[:-1], whole)
+    )
+    assert _keys.find_keys(needs, [place("own", FIRST)], passphrases=[]).found_in == {FIRST["name"]: "own"}
+
+
 def test_newest_archive_that_opens_is_used_and_the_others_are_reported(tmp_path):
     for day, passphrase in ((1, "right"), (2, "right"), (3, "other")):
         (tmp_path / f"2026010{day}T000000Z.pki.vault").write_bytes(

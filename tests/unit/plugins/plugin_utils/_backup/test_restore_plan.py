@@ -22,6 +22,7 @@ NAMESAKE = _encryption.EncryptionKey("new", bytes(32))
 CURRENT = _restore_plan.CurrentCredentials(
     NEW, ["secrets", "widgets.example.com"], frozenset({b"TkVX"}), ["signs"], {"web": "abcdef.current"}
 )
+OBJECT = stored_object({"password": "a"})
 TOKEN_TYPE = "kubernetes.io/service-account-token"
 
 
@@ -32,7 +33,7 @@ def decide(path, content, *, keys=(OLD, NEW), **current):
     return plan.transform(_snapshot.StoredValue(path, content)), plan
 
 
-def under(key, plain=b"object"):
+def under(key, plain=OBJECT):
     return _encryption.encrypt(plain, key) if key else plain
 
 
@@ -54,13 +55,18 @@ def under(key, plain=b"object"):
 )
 def test_key_of_a_value(path, before, current, after):
     content, plan = decide(f"/registry/{path}", under(before), **current)
-    assert (content, plan.has_changes) == (under(after), before != after)
+    assert (content, plan.encrypted) == (under(after), int(before != after))
 
 
 @pytest.mark.parametrize("key", [LOST, NAMESAKE])
 def test_value_that_no_key_decrypts_is_left_out_and_noted(key):
     content, plan = decide("/registry/secrets/a/b", under(key))
     assert (content, plan.unreadable) == (None, {key.name: ["/registry/secrets/a/b"]})
+
+
+@pytest.mark.parametrize("content", [b'{"kind":"Secret"}', b"apiVersion: v1", b"\xd9\xd9\xf7\xa0"])
+def test_secret_of_another_storage_media_type_is_not_damaged(content):
+    assert decide("/registry/secrets/a/b", content)[0] == under(NEW, content)
 
 
 def test_values_of_other_programs_stay():

@@ -73,6 +73,24 @@ def test_copy_has_the_changed_values_and_no_former_revision(tmp_path):
     assert [text for text in (b"former", b"replaced", b"left out") if text in (tmp_path / "copy.db").read_bytes()] == []
 
 
+@pytest.mark.parametrize("path", ["/a", "/b", "/c", "/none"])
+@pytest.mark.parametrize("content", [b"new", None])
+def test_copy_is_written_only_for_a_change_and_each_value_is_asked_once(tmp_path, path, content):
+    source = snapshots.write(tmp_path / "s.db", [("/c", b"former"), ("/a", b"1"), ("/b", b"2"), ("/c", b"3")])
+    target, asked, fractions = tmp_path / "copy.db", [], []
+
+    def change(value):
+        asked.append(value.path)
+        return content if value.path == path else value.content
+
+    is_copied = _snapshot.copy_if_changed(source, target, change=change, progress=fractions.append)
+    assert (asked, fractions) == (["/a", "/b", "/c"], [1 / 3, 2 / 3, 1])
+    assert is_copied == target.exists() == (path != "/none")
+    if is_copied:
+        _snapshot.copy(source, tmp_path / "expected.db", change=change)
+        assert target.read_bytes() == (tmp_path / "expected.db").read_bytes()
+
+
 @pytest.mark.parametrize("content", [None, b"", b"text", bytes(20_000)], ids=["missing", "empty", "text", "zeros"])
 def test_other_files_are_refused(tmp_path, content):
     if content is not None:
