@@ -329,6 +329,7 @@ class Sections(TypedDict, total=False):
     overrides: dict[str, Overrides]  # by component; only if there are any
     # The journal line that shows it, for each container runtime with damaged data. Only if there is one.
     runtime_damage: dict[str, str]
+    lost_address: str  # the address that etcd or kubelet is set up for; only if no interface has it
     restarts: dict[str, Restart]  # what this run has restarted
 
 

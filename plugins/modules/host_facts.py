@@ -292,6 +292,10 @@ ansible_facts:
             - Internal. The DNS servers of pods, and whether they answer the host and its pods.
           returned: with O(probe_dns), if kubelet runs
           type: dict
+        lost_address:
+          description: Internal. The address that etcd or kubelet is set up for.
+          returned: if no interface has it
+          type: str
         runtime_damage:
           description:
             - Internal. For each container runtime with damaged data, the line of its journal that shows it.
@@ -374,6 +378,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
     _installed,
+    _lost_address,
     _outdated_pods,
     _overrides,
     _reboot_observe,
@@ -473,6 +478,8 @@ def observe(params: dict[str, Any]) -> Report:
         "unmanaged_services": installed.unmanaged_services,
         "files": {**installed.files, **_pki_observe.observe_files(digests)},
     }
+    if records and (address := _lost_address.observe(observation["system"]["addresses"])):
+        observation["lost_address"] = address
     _add_optional_sections(observation, params, records=records, installed=installed)
     digests.save()
     return observation

@@ -139,6 +139,7 @@ OPTIONAL_SECTIONS = {
         "apparmor_denies_signals",
         "dns",
         "etcd_events",
+        "lost_address",
         "network",
         "outdated_pods",
         "overrides",

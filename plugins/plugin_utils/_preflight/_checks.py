@@ -13,6 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
     _adopted,
     _fitness,
     _immutable,
+    _moved_hosts,
     _network_findings,
     _new_versions,
     _system_checks,
@@ -31,6 +32,7 @@ MAX_LINES = 30
 CHECKS: tuple[Check, ...] = (
     combine_host_checks(_immutable.check_identity, _fitness.check, _system_checks.check),
     _immutable.check_settings,
+    _moved_hosts.check,
     combine_host_checks(
         _network_findings.check_kernel,
         _network_findings.check_proxy,

@@ -55,7 +55,9 @@ HIDDEN_FROM_ETCD = re.compile(r"/(home|root|run/user|tmp|var/tmp)(/|$)")
 
 def check(facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     """Run all checks of this file on one host."""
-    yield from _check_address(host, observation)
+    # A restore would stop all masters and members, and then fail to start this one.
+    is_required = facts.restores and not {"etcd", "master"}.isdisjoint(host["kinds"])
+    yield from _check_address(host, observation, is_required=is_required)
     yield from _check_ports(_ports.list_host_ports(host, facts.topology["api"]), observation)
     yield from _check_firewall(host, observation)
     yield from _check_directories(host, observation)
@@ -82,12 +84,13 @@ def check_spare(host: Host, observation: Observation) -> Iterator[PreflightFindi
     yield from _check_ports(_ports.list_host_ports({**host, "kinds": ["etcd"]}), observation)
 
 
-def _check_address(host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+def _check_address(host: Host, observation: Observation, *, is_required: bool = False) -> Iterator[PreflightFinding]:
     if host["address"] not in observation["system"]["addresses"]:
+        had_address = _identity.read_identity(observation).address == host["address"]
         yield PreflightFinding(
             f"None of its interfaces has its address {host['address']}, on which kubelet, the pod network and etcd have to listen. It has "
             f"{_addresses.format_addresses(_addresses.list_candidates(observation))}. Set node_address to one of these. Put a public address in ansible_host.",
-            WARNING if _identity.read_identity(observation).address == host["address"] else ERROR,
+            WARNING if had_address and not is_required else ERROR,
         )
 
 

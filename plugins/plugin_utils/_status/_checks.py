@@ -9,6 +9,7 @@ import dataclasses
 from collections.abc import Callable, Iterable
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+    _addresses,
     _admission,
     _backups,
     _certificates,
@@ -49,6 +50,12 @@ class Check:
 CHECKS = (
     Check(
         "hosts", "Can each host be observed?", _hosts.check_observed, "Start the host, or repair SSH and Python on it."
+    ),
+    Check(
+        "addresses",
+        "Does each host have the address that its components are set up for?",
+        _addresses.check_addresses,
+        "Update the inventory. Run `site`, or `restore` with `restore_from=members` if most etcd members have moved.",
     ),
     Check(
         "etcd_data",

@@ -122,7 +122,9 @@ def check_components(facts: ClusterFacts) -> Iterator[StatusFinding]:
 
 
 def _list_stopped_units(host: HostState) -> Iterator[tuple[str, str]]:
-    """Yield name and state of each component that does not run, unless damaged data explains it."""
+    """Yield name and state of each component that does not run, unless a new address or damage explains it."""
+    if host.lost_address:
+        return
     for component, state in host.units.items():
         if state in RUNNING or component in host.etcd_damage:
             continue

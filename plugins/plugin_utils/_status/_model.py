@@ -84,6 +84,7 @@ class HostState:
         etcd_damage: what shows that the data of its members is damaged, by their component.
         policies: the NetworkPolicies of the cluster, on masters.
         addresses: its IPv4 addresses.
+        lost_address: the address that its components are set up for, if it is none of these.
         overrides: what others have put over a component, a sentence each, with the component.
         deviations: how a process differs from its definition, each with the component.
         outdated_pods: why running pods have to be replaced, each reason with its pods.
@@ -118,6 +119,7 @@ class HostState:
     etcd_damage: Mapping[str, str] = dataclasses.field(default_factory=dict)
     policies: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
+    lost_address: str = ""
     overrides: tuple[tuple[str, str], ...] = ()
     deviations: tuple[tuple[str, str], ...] = ()
     outdated_pods: Mapping[str, list[str]] = dataclasses.field(default_factory=dict)

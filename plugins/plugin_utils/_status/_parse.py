@@ -133,6 +133,7 @@ def parse_host(
         damage=_sanitize_texts(damage),
         policies=tuple(_network_findings.list_policies(observation)),
         addresses=tuple(observation["system"]["addresses"]),
+        lost_address=sanitize_text(observation.get("lost_address")),
         overrides=tuple((sanitize_name(name), sanitize_text(what)) for name, what in _describe_overrides(observation)),
         outdated_pods=_outdated_pods.read_reasons(observation),
         runtime_damage={sanitize_name(name): sanitize_text(line) for name, line in runtime_damage.items()},

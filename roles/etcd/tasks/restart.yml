@@ -3,14 +3,8 @@
   ansible.builtin.import_tasks: check_quorum.yml
 
 # If the address has changed, the member list needs the new one before the member restarts.
-- name: Update the address of the member
-  quorate.kubernetes.etcd_member:
-    name: "{{ inventory_hostname }}"
-    peer_urls:
-      - "{{ __etcd_peer_url }}"
-    endpoint: "{{ __etcd_this.local }}"
-    endpoints: "{{ __etcd_other_endpoints }}"
-    members: "{{ cluster_topology.etcd }}"
+- name: Update the member list
+  ansible.builtin.import_tasks: update_address.yml
   when: __etcd_peer_url not in (etcd_before_restart.cluster | default({})).members | default([]) | map(attribute='peer_urls') | flatten
 
 - name: Restart the member

@@ -112,6 +112,17 @@ class Cluster:
             Host.create(self._states, name, address)
         return name
 
+    def move(self, addresses: dict[str, str]) -> None:
+        """Give hosts other addresses, also in the inventory."""
+        for name in addresses:
+            (self._states / ".addresses" / self.host(name).state["address"]).unlink()
+        for name, address in addresses.items():
+            (self._states / ".addresses" / address).write_text(name)
+            self.change(name, address=address)
+            for hosts in self.groups.values():
+                if name in hosts:
+                    hosts[name] = {"node_address": address}
+
     def add_workers(self, number: int) -> list[str]:
         """Put empty hosts into the inventory."""
         first = len(self.groups["workers"]) + 1

@@ -12,7 +12,12 @@ import json
 import time
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan, _reboot_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _lost_address,
+    _model,
+    _plan,
+    _reboot_observe,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _member_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
@@ -94,6 +99,8 @@ class Host(Server):
         }
         if "kubelet" in state["components"]:
             observation["outdated_pods"] = state.get("outdated_pods", {})
+        if lost := _lost_address.find_in_units(state["contents"], [state["address"]]):
+            observation["lost_address"] = lost
         if given.get("addons") and not self.api_problem():
             observation["addons"] = self._observe_addons()
         if asked := given.get("network"):

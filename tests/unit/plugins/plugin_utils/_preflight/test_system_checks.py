@@ -21,7 +21,9 @@ RUNNING = observations.built_as(
 )
 
 
-def findings(system, *, observed=None, configured=False, kinds=tuple(KINDS), plugin="flannel", **expects):
+def findings(
+    system, *, observed=None, configured=False, kinds=tuple(KINDS), plugin="flannel", restores=False, **expects
+):
     host = {
         "kinds": kinds,
         "address": ADDRESS,
@@ -37,7 +39,9 @@ def findings(system, *, observed=None, configured=False, kinds=tuple(KINDS), plu
     observation = {**empty, **(observed or {}), "system": {**observations.system(ADDRESS), **system}}
     topology = {"hosts": {"m1": host}, "api": {"port": 6443, "balanced": False}, "network": {"plugin": plugin}}
     topology["networks"] = {"services": "10.96.0.0/12"}
-    return list(combine_host_checks(_system_checks.check)(PreflightFacts(topology, {"m1": observation})))
+    return list(
+        combine_host_checks(_system_checks.check)(PreflightFacts(topology, {"m1": observation}, restores=restores))
+    )
 
 
 def folder(path, **changes):
@@ -158,3 +162,9 @@ def test_new_node_needs_a_route_to_services(rows, kinds, warns):
         "\n".join(["Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT", *lines])
     )
     assert [one.severity for one in findings({"widest_routes": routes}, kinds=kinds)] == [WARNING] * warns
+
+
+@pytest.mark.parametrize(("kinds", "severity"), [(["etcd"], ERROR), (["master", "node"], ERROR), (["node"], WARNING)])
+def test_restore_needs_the_addresses_of_masters_and_members(kinds, severity):
+    (finding,) = findings(observations.system("192.0.2.101"), observed=RUNNING, kinds=kinds, restores=True)
+    assert finding.severity is severity
