@@ -70,7 +70,7 @@ KILLS = {
     "certificates": "Give kubeadm's etcd and kubelet new certificates",
     "control_plane": "Prepare the adoption of the control plane",
     "etcd": "Prepare the adoption of etcd",
-    "daemon_sets": "End the pods of kube-proxy and flannel",
+    "daemon_sets": "Stop the pods of kube-proxy and flannel",
     "units": "Start or restart the components of the node",
 }
 
