@@ -70,26 +70,47 @@ class BackupLocations:
 
         The name is a path, which may be relative to the directory of the cluster, or LATEST. The latest snapshot is
         fetched from the backup storage. Without a backup storage, it is the newest one of the control node.
+        A missing C(snapshots/TIME.db) is fetched too, if the backup storage has it.
         """
-        if name != LATEST:
-            return Path(self.directory, os.path.expanduser(name))
-        if self.storage is None:
-            newest = self.find_newest_local_snapshot()
-            if newest is None:
-                raise _snapshot.SnapshotError(
-                    f"{self.snapshot_directory} has no snapshot, and cluster_remote is not set."
-                )
-            return newest
         try:
-            path, _is_new = fetch_latest(self.storage, self.snapshot_directory, apply=True)
+            return self._find_latest_snapshot() if name == LATEST else self._find_named_snapshot(name)
         except (_client.StorageError, _local.LocalError, OSError) as error:
             raise _snapshot.SnapshotError(str(error)) from error
+
+    def _find_latest_snapshot(self) -> Path:
+        if self.storage:
+            path, _is_new = fetch_latest(self.storage, self.snapshot_directory, apply=True)
+            return path
+        newest = self.find_newest_local_snapshot()
+        if newest is None:
+            raise _snapshot.SnapshotError(f"{self.snapshot_directory} has no snapshot, and cluster_remote is not set.")
+        return newest
+
+    def _find_named_snapshot(self, name: str) -> Path:
+        path = Path(self.directory, os.path.expanduser(name))
+        if path.exists() or name != _remote_state.SNAPSHOTS + path.name or not self.snapshot_directory:
+            return path
+        path = Path(self.snapshot_directory, path.name)
+        if not path.exists() and self.storage and name in self.storage.list_files():
+            _download(self.storage, path)
         return path
 
+    def list_snapshots(self) -> list[str]:
+        """List the file names of the snapshots on the control node and in the backup storage, the oldest first."""
+        names = {path.name for path in self._list_local_snapshots()}
+        if self.storage:
+            try:
+                names.update(_remote_state.select_snapshots(self.storage.list_files()))
+            except _client.StorageError as error:
+                raise _snapshot.SnapshotError(str(error)) from error
+        return sorted(names)
+
     def find_newest_local_snapshot(self) -> Path | None:
+        return max(self._list_local_snapshots(), default=None)
+
+    def _list_local_snapshots(self) -> list[Path]:
         paths = Path(self.snapshot_directory).glob("*")
-        snapshots = [path for path in paths if _snapshot_plan.SNAPSHOT_NAME.fullmatch(path.name)]
-        return max(snapshots, default=None)
+        return [path for path in paths if _snapshot_plan.SNAPSHOT_NAME.fullmatch(path.name)]
 
     def find_keys(self, required_keys: Sequence[_snapshot.RequiredKey], *, snapshot: Path) -> _keys.KeySearch:
         """Search pki, then the archives on the control node, and then those in the backup storage."""
@@ -114,20 +135,20 @@ def fetch_latest(storage: _client.BackupStorage, directory: str, *, apply: bool)
     if path.exists():
         return path, False
     if apply:
-        _local.make_private_directory(directory)
         _download(storage, path)
     return path, True
 
 
 def _download(storage: _client.BackupStorage, path: Path) -> None:
     """Download a snapshot. It gets its final name only after it was verified."""
+    _local.make_private_directory(str(path.parent))
     partial = path.with_name(f".{path.name}.part")
     try:
         storage.download(_remote_state.SNAPSHOTS + path.name, partial)
         problem = _snapshot_files.read_facts(partial)["problem"]
         if problem:
             raise _client.StorageError(
-                f"The latest snapshot in {storage.path} is damaged. Download an older one, and name it. {problem}"
+                f"{path.name} in {storage.path} is damaged. Name another one, as snapshots/TIME.db. {problem}"
             )
         _local.set_mode(str(partial), _local.FILE_MODE)
         partial.replace(path)

@@ -51,7 +51,7 @@ _ELEMENT_BYTES = 16
 
 
 class BoltError(Exception):
-    """The file is no database of bbolt, or it is damaged."""
+    """The file is not a database of bbolt, or it is damaged."""
 
 
 @dataclasses.dataclass(frozen=True)

@@ -155,7 +155,7 @@ def _read_keys(source: KeySource, search: KeySearch, *, passphrases: Sequence[st
         except _vault.VaultError as error:
             search.problems.append(f"{name} in {source.name} cannot be read: {error}.")
         except (ValueError, KeyError, TypeError):
-            search.problems.append(f"{name} in {source.name} is no list of keys.")
+            search.problems.append(f"{name} in {source.name} is not a list of keys.")
     return keys
 
 

@@ -51,7 +51,7 @@ class StoredValue:
 
     @functools.cached_property
     def resource(self) -> str:
-        """The resource, such as C(secrets) or C(example.com/widgets). Empty if it is no Kubernetes object."""
+        """The resource, such as C(secrets) or C(example.com/widgets). Empty if it is not a Kubernetes object."""
         match = _RESOURCE.match(self.path)
         return match[1] if match else ""
 
@@ -87,7 +87,7 @@ def read_values(path: Path, *, progress: OnProgress = None) -> Iterator[StoredVa
 
     The checksum of the file is not verified.
     """
-    with _open_database(path) as database:
+    with open_database(path) as database:
         for _revision, record in _read_records(database, _find_live_revisions(database), progress):
             value = _parse_record(record)
             if value.path:
@@ -124,14 +124,14 @@ def _rank_sample(value: StoredValue) -> tuple[bool, int]:
 
 def copy(source: Path, target: Path, *, change: Change, progress: OnProgress = None) -> None:
     """Copy a snapshot with changed values, and without its former revisions."""
-    with _open_database(source) as database:
+    with open_database(source) as database:
         records = _read_records(database, _find_live_revisions(database), progress)
         _write_copy(database, target, _change_records(records, change))
 
 
 def copy_if_changed(source: Path, target: Path, *, change: Change, progress: OnProgress = None) -> bool:
     """Do what L(copy) does, but only if a value changes. Return whether one has. C(change) gets each value once."""
-    with _open_database(source) as database:
+    with open_database(source) as database:
         revisions = _find_live_revisions(database)
         records = _read_records(database, revisions, progress)
         for index, item in enumerate(records):
@@ -178,7 +178,7 @@ def write(path: Path, buckets: Iterable[tuple[bytes, Iterable[_bolt.Item]]]) -> 
 
 
 @contextlib.contextmanager
-def _open_database(path: Path) -> Iterator[_bolt.Database]:
+def open_database(path: Path) -> Iterator[_bolt.Database]:
     try:
         with path.open("rb") as file:
             if not os.fstat(file.fileno()).st_size:
@@ -188,7 +188,7 @@ def _open_database(path: Path) -> Iterator[_bolt.Database]:
     except OSError as error:
         raise SnapshotError(f"The snapshot {path} cannot be read on the control node: {error.strerror}.") from None
     except (_bolt.BoltError, _protobuf.ProtobufError) as error:
-        raise SnapshotError(f"{path} is damaged, or is no etcd snapshot: {error}. Use another snapshot.") from None
+        raise SnapshotError(f"{path} is damaged, or is not an etcd snapshot: {error}. Use another snapshot.") from None
 
 
 def _find_live_revisions(database: _bolt.Database) -> set[bytes]:
