@@ -264,7 +264,7 @@ def _create_environment(root: Path, into: Path) -> None:
     for wheel in sorted((root / WHEELS).glob("*.whl")):
         print(f"Installing {' '.join(wheel.name.split('-')[:2])}", flush=True)
         _unpack_wheel(wheel, libraries=libraries, python=python)
-    _run(python, "-I", "-c", "import cryptography.x509, jinja2, yaml")
+    _run(python, "-I", "-c", "import cryptography.x509, jinja2, nacl.bindings, yaml")
     for program in sorted((root / PROGRAMS).glob("*")):
         print(f"Installing {program.name}", flush=True)
         installed = python.with_name(program.name)
