@@ -30,8 +30,10 @@ action_groups:
     - encrypted_objects
     - etcd_access
     - etcd_bootstrap
+    - etcd_data
     - etcd_drill
     - etcd_encryption_info
+    - etcd_fence
     - etcd_healing
     - etcd_info
     - etcd_maintenance
@@ -39,6 +41,7 @@ action_groups:
     - etcd_quorum
     - etcd_snapshot
     - etcd_spares
+    - etcd_survivors
     - etcd_version
     - expelled_nodes
     - fact_check
@@ -109,6 +112,7 @@ plugin_routing:
     etcd_access: {action_plugin: quorate.kubernetes.host_module}
     etcd_drill: {action_plugin: quorate.kubernetes.host_module}
     etcd_encryption_info: {action_plugin: quorate.kubernetes.host_module}
+    etcd_fence: {action_plugin: quorate.kubernetes.host_module}
     etcd_info: {action_plugin: quorate.kubernetes.host_module}
     etcd_maintenance: {action_plugin: quorate.kubernetes.host_module}
     etcd_member: {action_plugin: quorate.kubernetes.host_module}

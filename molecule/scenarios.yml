@@ -34,6 +34,10 @@ heal:
   untimed: true
   former_names: [restore]
 
+recovery:
+  tier: long
+  untimed: true
+
 members:
   tier: long
   untimed: true

@@ -6,6 +6,25 @@
   import_playbook: stages/observe.yml
   vars: {__cluster_needs: etcd, __cluster_purpose: upkeep, __cluster_saves_keys: true}
 
+- name: Read the data of the members, if etcd has no quorum
+  hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'survey.with_quorum') else lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    # The limit may leave out the members that have it.
+    - name: Check whether etcd has quorum
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.restore
+        tasks_from: etcd_status
+
+    - name: Read the data
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.restore
+        tasks_from: read_member
+      vars: {restore_from: members}
+      when: not __restore_quorum
+
 - name: Save an etcd snapshot, and the keys that decrypt it
   import_playbook: stages/backup.yml
 

@@ -1,10 +1,10 @@
 ---
-# Restores a cluster from an etcd snapshot:
-# ansible-playbook -i INVENTORY quorate.kubernetes.restore -e restore_snapshot=snapshots/20261121T120000Z.db
+# Restores a cluster from the newest data that an etcd member still has, or from a snapshot:
+# ansible-playbook -i INVENTORY quorate.kubernetes.restore -e restore_from=members
 # It reports what would be lost, and asks for confirmation. etcd is restored on the members that the inventory names, which may be new hosts.
 # If etcd still has its quorum, repair the cluster with remove and site instead. That loses nothing.
-# Usual variables: restore_snapshot, restore_confirmed, restore_older_keys, restore_lost_keys
-# Manual: docs/backup.md#restore-a-snapshot
+# Usual variables: restore_from, restore_snapshot, restore_confirmed, restore_older_keys, restore_lost_keys, restore_skip_damaged
+# Manual: docs/recover.md
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:
@@ -12,8 +12,9 @@
     __cluster_manifests: true
     __cluster_playbook: {replaces_etcd: true}
 
-- name: Query the etcd status
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
+- name: Read the state and the data of etcd
+  # Also on masters that the inventory no longer has as members.
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.lock') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
@@ -21,6 +22,13 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.restore
         tasks_from: etcd_status
+      when: "'etcd' in ansible_facts.host_observation.components"
+
+    - name: Read the data
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.restore
+        tasks_from: read_member
+      when: __restore_from_members or __restore_observed.member | default('', true) | length > 0
 
 - name: Ask for confirmation, and check that the restore is possible
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
@@ -41,9 +49,24 @@
     upgrade_minor: true
     __cluster_restores: true
 
-- name: Install binaries and certificates
+# The API comes up before all else. Check mode ends after the restore of etcd, so it shows all binaries and certificates now.
+- name: Leave the workers for later
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Plan only for the masters and etcd nodes
+      quorate.kubernetes.run_plan:
+        part: api_hosts
+      # One plan for all hosts.
+      run_once: true
+
+- name: Install the binaries and certificates that the API needs
   import_playbook: stages/prepare.yml
-  vars: {__pki_restores: true}
+  vars:
+    __pki_restores: true
+    __artifacts_later_kinds: "{{ [] if ansible_check_mode else ['node', 'containerd', 'crio', 'docker'] }}"
 
 - name: Copy the snapshot to the members
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
@@ -93,6 +116,18 @@
         name: quorate.kubernetes.restore
         tasks_from: stop_etcd
 
+- name: Keep the writes that etcd has taken meanwhile
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.lock') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Read the stopped members again
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.restore
+        tasks_from: read_again
+      when: __restore_from_members
+
 - name: Restore etcd on all members
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"
   strategy: ansible.builtin.linear
@@ -107,15 +142,45 @@
         # Imported roles share their defaults in a play, so the default of the role restore applies here.
         etcd_restore_path: "{{ restore_path }}"
         __etcd_minimum_revision: "{{ __restore_source.minimum_revision }}"
+        __etcd_replaces: "{{ __restore_survivors.replaces }}"
 
     - name: Delete the copy of the snapshot
       ansible.builtin.import_role:
         name: quorate.kubernetes.restore
         tasks_from: clean_up
 
+    - name: Start the etcd for Events
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.restore
+        tasks_from: start_events
+      # Check mode has not removed the former one.
+      when: cluster_topology.etcd_events_urls | length > 0 and not ansible_check_mode
+
+- name: Bring the API up
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Offer the virtual address
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.workers
+        tasks_from: start_virtual_address
+      when: cluster_topology.api.virtual_address | length > 0
+
+    - name: Start the API server
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.masters
+        tasks_from: start_api_server
+
 # The hosts have changed since they were observed. In check mode they have not, so nothing can be predicted from here on.
 - name: Observe the hosts again
   import_playbook: stages/observe_hosts.yml
+  when: not ansible_check_mode  # it needs the restored state
+
+- name: Install the other binaries and certificates
+  import_playbook: stages/prepare.yml
+  vars: {__pki_restores: true}
   when: not ansible_check_mode  # it needs the restored state
 
 - name: Plan the changes

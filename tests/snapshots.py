@@ -45,10 +45,14 @@ def with_networks(field: int, *networks: str) -> bytes:
     return _objects.PREFIX + _protobuf.encode_message([(2, _protobuf.encode_message([(2, spec)]))])
 
 
-def write(path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | None]]) -> Path:
+def write(
+    path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | None]], *, first_revision: int = 2
+) -> Path:
     """A snapshot after these writes, each a path and its content. None deletes the path. The records of all revisions stay in the file."""
     records = []
-    for revision, (name, content) in enumerate(writes.items() if isinstance(writes, Mapping) else writes, start=2):
+    for revision, (name, content) in enumerate(
+        writes.items() if isinstance(writes, Mapping) else writes, start=first_revision
+    ):
         key = revision.to_bytes(8, "big") + b"_" + bytes(8)
         if content is None:
             records.append((key + _snapshot.TOMBSTONE, _protobuf.encode_message([(1, name.encode())])))

@@ -35,6 +35,13 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.etcd
         tasks_from: snapshot
+      when: __restore_read is undefined
+
+    - name: Save the newest data of the members, which have no quorum
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: snapshot_survivor
+      when: __restore_read is defined
 
     - name: Send the CAs and keys to the backup storage
       ansible.builtin.import_role:

@@ -30,7 +30,7 @@ class ActionModule(_host_action.HostAction):
         sources = task_vars.get("ansible_inventory_sources") or []
         directory = _snapshot_files.choose_safe_directory(directory, sources=sources)
         if directory and _snapshot_files.is_read_as_inventory(directory, sources=sources):
-            return {"failed": True, "msg": _explain_unsafe_directory(directory)}
+            return {"failed": True, "msg": _snapshot_files.explain_unsafe_directory(directory)}
 
         should_fetch = bool(directory) and not self._task.check_mode
         if should_fetch and self._connection.become:
@@ -80,12 +80,3 @@ class ActionModule(_host_action.HostAction):
         if sharing_warnings:
             result["warnings"] = sharing_warnings
         return result
-
-
-def _explain_unsafe_directory(directory: str) -> str:
-    return (
-        f"Nothing was saved. Ansible reads the files in {directory} as inventory, and a snapshot comes from a host: "
-        "its content could run commands on the control node. "
-        "Name the inventory by its file, as in -i inventory/hosts.yml, "
-        "or set etcd_snapshot_destination to a directory outside of the inventory."
-    )

@@ -33,7 +33,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
 MAX_SHOWN_ADDRESSES = 10
 
 # The parts that follow from the survey, and are decided again after a new one.
-AFTER_SURVEY = ("unchanged", "differing", "programs", "changes", "order")
+AFTER_SURVEY = ("api_hosts", "unchanged", "differing", "programs", "changes", "order")
 
 
 class Planner:
@@ -120,6 +120,13 @@ class Planner:
             raise _base.Refused("\n".join(["Nothing was changed.", *problems]))
         return found.addresses
 
+    def keep_api_hosts(self, plan: _model.Plan) -> _model.Plan:
+        """Leave all hosts but masters and members of etcd to the next survey."""
+        survey = _decide.without_unchanged(plan.survey, set(plan.survey.hosts).difference(plan.cluster.lock))
+        prepare_system = [name for name in survey.prepare_system if name in plan.cluster.lock]
+        survey = dataclasses.replace(survey, prepare_system=prepare_system, maybe_unchanged=[], has_addons=False)
+        return dataclasses.replace(plan, survey=survey)
+
     def skip_unchanged_workers(self, plan: _model.Plan) -> _model.Plan:
         """Compare the workers that are alike all at once, and spare the unchanged ones further comparisons."""
         candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version, plan.survey.renew_pods)
@@ -172,7 +179,7 @@ class Planner:
     def _list_expected_results(self, plan: _model.Plan) -> tuple[dict[str, set[str]], list[str]]:
         """Return the hosts that must have each result, and the names of the results of earlier stages.
 
-        Those are optional, because the playbook restore does not run the earlier stages again.
+        Those are optional, because a playbook may leave out the earlier stages.
         """
         if "reboot" in self._arguments["compared"]:
             return {_host_plans.REBOOT: set(plan.cluster.hosts)}, []
@@ -275,6 +282,7 @@ class Planner:
 PARTS: Mapping[str, Callable[[Planner, _model.Plan], _model.Plan]] = {
     "cluster": Planner.begin,
     "survey": Planner.survey_hosts,
+    "api_hosts": Planner.keep_api_hosts,
     "unchanged": Planner.skip_unchanged_workers,
     "differing": Planner.skip_unchanged_hosts,
     "programs": Planner.plan_binaries,

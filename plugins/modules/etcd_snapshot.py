@@ -63,6 +63,10 @@ options:
       - Only files that are named after a time in UTC are deleted, such as C(20261121T120000Z.db). V(0) keeps all.
     type: int
     default: 0
+  log_directory:
+    description:
+      - With O(state=restored), the directory that gets the directory C(wal), if the write-ahead log is not with the data.
+    type: path
   minimum_revision:
     description:
       - With O(state=restored), the revision is increased by a billion, and at least to this one. It must be the same on all members.
@@ -93,6 +97,11 @@ options:
       - Path for a second copy of the snapshot. It gets the owner of its directory.
       - The action plugin sets this if it does not log in as C(root), and deletes the copy afterwards.
     type: path
+  replaces:
+    description:
+      - Internal. With O(state=restored), the term and index up to which the snapshot replaces the data of each former cluster, by its ID.
+    type: dict
+    default: {}
   state:
     description:
       - With V(present), there is a valid snapshot at O(path).
@@ -165,7 +174,7 @@ import shutil
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model, _snapshot_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _log, _model, _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
 OUTCOMES = {"present": "saved", "verified": "verified", "restored": "restored"}
@@ -179,19 +188,19 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "group": {"type": "str", "default": "etcd"},
     "initial_cluster": {"type": "str"},
     "keep": {"type": "int", "default": 0},
+    "log_directory": {"type": "path"},
     "minimum_revision": {"type": "int", "default": 0},
     "name": {"type": "str"},
     "owner": {"type": "str", "default": "etcd"},
     "path": {"type": "path", "required": True},
     "peer_urls": {"type": "list", "elements": "str", "default": []},
     "readable_copy": {"type": "path"},
+    "replaces": {"type": "dict", "default": {}},
     "state": {"type": "str", "choices": ["present", "verified", "restored"], "default": "present"},
     "timeout": {"type": "float", "default": 600},
     "token": {"type": "str", "no_log": False},
     "unit": {"type": "str", "default": "etcd.service"},
 }
-
-RECORD_FILE = "restored.json"
 
 
 class EtcdSnapshot:
@@ -320,8 +329,9 @@ class EtcdSnapshot:
         return record
 
     def is_restored(self, record: _snapshot_plan.RestoreRecord) -> bool:
-        stored_record = _files.read_json(os.path.join(self.data_directory, "member", RECORD_FILE))
-        return _snapshot_plan.is_restored(stored_record, record)
+        stored_record = _files.read_json(os.path.join(self.data_directory, "member", _snapshot_plan.RECORD_FILE))
+        has_staged_log = os.path.exists(os.path.join(self.data_directory, "member", _snapshot_plan.STAGED_LOG))
+        return _snapshot_plan.is_restored(stored_record, record) and not has_staged_log
 
     def restore(self, record: _snapshot_plan.RestoreRecord) -> None:
         """Restore into a staging directory. Only then back up the former data, and put the new data in its place."""
@@ -332,16 +342,37 @@ class EtcdSnapshot:
         )
         self.check_restore_space()
 
-        staging = os.path.join(self.data_directory, ".restoring")
+        staging = os.path.join(self.data_directory, _snapshot_plan.STAGING_DIRECTORY)
+        member_directory = os.path.join(self.data_directory, "member")
+        is_staged = os.path.exists(os.path.join(staging, "member", _snapshot_plan.RECORD_FILE))
+        if is_staged and not os.path.lexists(member_directory):
+            # A restore was interrupted between its two renames. The host must not be without data any longer.
+            _files.rename_file(os.path.join(staging, "member"), member_directory)
         # An interrupted restore leaves only a copy of the snapshot here.
         shutil.rmtree(staging, ignore_errors=True)
         self._restore_into(staging, record)
 
-        member_directory = os.path.join(self.data_directory, "member")
         self.moved_to = _files.back_up(member_directory)
         _files.rename_file(os.path.join(staging, "member"), member_directory)
         shutil.rmtree(staging, ignore_errors=True)
         _files.sync_directory(self.data_directory)
+        if self._params["log_directory"]:
+            self._move_log(os.path.join(member_directory, _snapshot_plan.STAGED_LOG))
+
+    def _move_log(self, staged_log: str) -> None:
+        """Back up the former log, and move the restored one into its place, which may be on another disk."""
+        directory = self._params["log_directory"]
+        log = os.path.join(directory, "wal")
+        _files.back_up(log)
+        for path in (directory, log):
+            _files.make_directory(path, mode="0700", owner=self._params["owner"], group=self._params["group"])
+        for path in _log.list_files(staged_log):
+            blocks = _files.read_blocks(path, length=os.path.getsize(path))
+            _files.write_file(os.path.join(log, os.path.basename(path)), b"".join(blocks), mode="0600")
+        self._set_owner(log)
+        _files.sync_directory(directory)
+        shutil.rmtree(staged_log)
+        _files.sync_directory(os.path.dirname(staged_log))
 
     def _restore_into(self, staging: str, record: _snapshot_plan.RestoreRecord) -> None:
         saved = self._read_info(self.path)
@@ -354,8 +385,11 @@ class EtcdSnapshot:
             )
         restored = self._read_info(os.path.join(staging, "member", "snap", "db"))
         _snapshot_plan.check_restored(restored, saved)
+        if self._params["log_directory"]:
+            _files.rename_file(f"{staging}/member/wal", f"{staging}/member/{_snapshot_plan.STAGED_LOG}")
         # The record is renamed together with the data, so that one never exists without the other.
-        _files.write_json(os.path.join(staging, "member", RECORD_FILE), record)
+        record_path = os.path.join(staging, "member", _snapshot_plan.RECORD_FILE)
+        _files.write_json(record_path, {**record, "replaces": self._params["replaces"]})
         self._set_owner(staging)
 
     def _refuse_if_running(self) -> None:

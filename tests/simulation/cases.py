@@ -88,6 +88,12 @@ CASES = {
         0,
         long=True,
     ),
+    "killed_recovery_from_the_survivor": Case(
+        "masters=3; anna: backup; m1,m2: empty; anna: restore restore_from=members killed=m3:4; "
+        "anna: restore restore_from=members",
+        0,
+        long=True,
+    ),
     "disaster_after_a_rotation": Case(
         f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0
     ),

@@ -189,6 +189,11 @@ class _Writer:
             self._say(f"{host}: stop; {who}: set {self._setting()}; {who}: {self._command()}; {host}: start")
 
     def restore(self) -> None:
+        if len(self._masters) >= 3 and self._one(False, False, True):
+            self._say(f"{','.join(self._masters[1:])}: empty")
+            self._maybe_killed(self._who(), "restore restore_from=members", self._one(*self._masters))
+            self.run()
+            return
         if self._one(True, False):
             self._say(f"{','.join(self._masters)}: empty")
         self._say(f"{self._successor(self._who())}: {self._restore()}")

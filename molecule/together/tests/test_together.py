@@ -368,6 +368,20 @@ def test_snapshot_from_before_the_rotation_brings_no_old_key_or_token_back(
     assert run_command(hosts["m1"], "ls -d /var/lib/etcd/member.backup-*/wal")
 
 
+@pytest.mark.long
+def test_survivor_brings_its_last_write_to_two_empty_masters(
+    inventory, api, addresses, etcdctl, eventsctl, assert_events_are_separate, assert_secret_has_current_key
+):
+    create_config_map(api.at_server(f"https://{addresses['m3']}:{api.port}"), "in-no-backup")
+    run_lab_command("replace", "m1", "m2")
+    assert_ok(run_playbook("restore", "-e", "restore_from=members", *CONFIRMED, inventory=inventory))
+    assert api.request(f"{CONFIG_MAPS}/in-no-backup").status == 200
+    assert [member_roles(client, "m1") for client in (etcdctl, eventsctl)] == [all_voters(MASTERS)] * 2
+    assert_events_are_separate(api)
+    assert_secret_has_current_key(api, inventory)
+    assert ready_nodes(api) == {*MASTERS, WORKER, MACHINE}
+
+
 def test_spare_replaces_the_member_of_a_dead_master(inventory, api, available, etcdctl, eventsctl):
     """The master with the leader of etcd loses its power."""
     dead = find_leader(etcdctl, MASTERS)

@@ -29,6 +29,7 @@ _DAMAGE_PATTERN = "|".join(
         r"failed to (read|repair) WAL| (wal|walpb|snap): |\[wal\] |unexpected block type",
         r"proto:.(illegal|cannot parse|wrong wireType)",
         r"Was the raft log corrupted|state\.commit \d+ is out of range|applied\(\d+\) is out of range",
+        r"exceeds the last WAL entry index",
         # A log without its first records.
         r"cannot use none as id|nil pointer dereference \(in \S+/etcdserver\.bootstrap\)",
     )

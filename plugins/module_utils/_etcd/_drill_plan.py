@@ -74,6 +74,28 @@ def build_server_arguments(*, ca: str, certificate: str, key: str) -> Sequence[s
     return [f"--{flag}={value}" for flag, value in flags.items()]
 
 
+def build_replay_arguments() -> Sequence[str]:
+    """Build the arguments of an etcd that only applies the log of a copied member.
+
+    It has no certificate, so the peers of that member refuse it.
+    """
+    flags = {
+        "data-dir": DATA_DIRECTORY,
+        "force-new-cluster": "true",
+        "listen-client-urls": "unix://client:0",
+        "advertise-client-urls": "unix://client:0",
+        "listen-peer-urls": PEER_URL,
+        "enable-grpc-gateway": "false",
+        # It waits this long before it elects itself.
+        "election-timeout": "100",
+        "heartbeat-interval": "10",
+        "quota-backend-bytes": "-1",
+        "unsafe-no-fsync": "true",
+        "log-level": "error",
+    }
+    return [f"--{flag}={value}" for flag, value in flags.items()]
+
+
 def build_environment(inherited: Mapping[str, str]) -> dict[str, str]:
     """Build the environment of the etcd binaries.
 

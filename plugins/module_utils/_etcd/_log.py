@@ -17,12 +17,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 # Bytes to read of each file. Both IDs are at its start.
 HEAD_BYTES = 4096
 
-_LENGTH_BYTES = 8
+LENGTH_BYTES = 8
 _METADATA_RECORD = 1
 
 # Protobuf fields of a record, and of the metadata in it.
-_TYPE_FIELD = 1
-_DATA_FIELD = 3
+TYPE_FIELD = 1
+DATA_FIELD = 3
 _MEMBER_FIELD = 1
 _CLUSTER_FIELD = 2
 
@@ -56,14 +56,14 @@ def parse_ids(head: bytes) -> Optional[tuple[int, int]]:
     message with both IDs.
     """
     position = 0
-    while position + _LENGTH_BYTES <= len(head):
-        start = position + _LENGTH_BYTES
-        length, padding = _parse_length_field(head[position:start])
-        record = _parse_protobuf(head[start : start + length])
+    while position + LENGTH_BYTES <= len(head):
+        start = position + LENGTH_BYTES
+        length, padding = parse_length_field(head[position:start])
+        record = parse_protobuf(head[start : start + length])
         if length == 0 or record is None:
             return None
-        if record.get(_TYPE_FIELD) == _METADATA_RECORD:
-            metadata = _parse_protobuf(record.get(_DATA_FIELD, b"")) or {}
+        if record.get(TYPE_FIELD) == _METADATA_RECORD:
+            metadata = parse_protobuf(record.get(DATA_FIELD, b"")) or {}
             member_id = metadata.get(_MEMBER_FIELD)
             cluster_id = metadata.get(_CLUSTER_FIELD)
             if isinstance(member_id, int) and isinstance(cluster_id, int):
@@ -73,7 +73,7 @@ def parse_ids(head: bytes) -> Optional[tuple[int, int]]:
     return None
 
 
-def _parse_length_field(field: bytes) -> tuple[int, int]:
+def parse_length_field(field: bytes) -> tuple[int, int]:
     """Return the sizes of the message and the padding. The upper byte holds the latter, if its top bit is set."""
     length = int.from_bytes(field[:-1], "little")
     upper_byte = field[-1]
@@ -81,7 +81,7 @@ def _parse_length_field(field: bytes) -> tuple[int, int]:
     return length, padding
 
 
-def _parse_protobuf(message: Any) -> Optional[dict[int, Any]]:
+def parse_protobuf(message: Any) -> Optional[dict[int, Any]]:
     """Return the values of a message by field number, or None if it is damaged."""
     fields: dict[int, Any] = {}
     position = 0

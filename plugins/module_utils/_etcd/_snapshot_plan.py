@@ -30,6 +30,12 @@ MAX_REVISIONS_PER_SECOND = 100_000
 # Free space that a restore needs besides the size of the snapshot, also for the first writes after it.
 SPARE_BYTES = 256 << 20
 
+# A restore writes to this directory in the data directory, and puts its record beside the database.
+STAGING_DIRECTORY = ".restoring"
+RECORD_FILE = "restored.json"
+# A restored log that belongs into another directory has this name until it is there.
+STAGED_LOG = "wal.restored"
+
 
 class SnapshotError(Exception):
     """The snapshot is damaged, or cannot be saved or restored."""

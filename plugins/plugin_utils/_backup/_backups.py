@@ -97,7 +97,7 @@ class BackupLocations:
 
     def list_snapshots(self) -> list[str]:
         """List the file names of the snapshots on the control node and in the backup storage, the oldest first."""
-        names = {path.name for path in self._list_local_snapshots()}
+        names = {path.name for path in list_snapshots(self.snapshot_directory)}
         if self.storage:
             try:
                 names.update(_remote_state.select_snapshots(self.storage.list_files()))
@@ -106,11 +106,7 @@ class BackupLocations:
         return sorted(names)
 
     def find_newest_local_snapshot(self) -> Path | None:
-        return max(self._list_local_snapshots(), default=None)
-
-    def _list_local_snapshots(self) -> list[Path]:
-        paths = Path(self.snapshot_directory).glob("*")
-        return [path for path in paths if _snapshot_plan.SNAPSHOT_NAME.fullmatch(path.name)]
+        return max(list_snapshots(self.snapshot_directory), default=None)
 
     def find_keys(self, required_keys: Sequence[_snapshot.RequiredKey], *, snapshot: Path) -> _keys.KeySearch:
         """Search pki, then the archives on the control node, and then those in the backup storage."""
@@ -124,6 +120,10 @@ class BackupLocations:
         yield from _keys.iter_local_archives(directories, passphrase=self.archive_passphrase)
         if self.storage:
             yield from _keys.iter_storage_archives(self.storage, passphrase=self.archive_passphrase)
+
+
+def list_snapshots(directory: str) -> list[Path]:
+    return [path for path in Path(directory).glob("*") if _snapshot_plan.SNAPSHOT_NAME.fullmatch(path.name)]
 
 
 def fetch_latest(storage: _client.BackupStorage, directory: str, *, apply: bool) -> tuple[Path, bool]:

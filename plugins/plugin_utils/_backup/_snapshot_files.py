@@ -90,6 +90,15 @@ def is_read_as_inventory(directory: str, *, sources: Iterable[str]) -> bool:
     return False
 
 
+def explain_unsafe_directory(directory: str) -> str:
+    return (
+        f"Nothing was saved. Ansible reads the files in {directory} as inventory, and a snapshot comes from a host: "
+        "its content could run commands on the control node. "
+        "Name the inventory by its file, as in -i inventory/hosts.yml, "
+        "or set etcd_snapshot_destination to a directory outside of the inventory."
+    )
+
+
 def make_hidden_path(directory: str) -> str:
     """Return the path with a dot before its last name. Ansible never reads such a directory as inventory."""
     parent, name = os.path.split(os.path.normpath(directory))
@@ -116,7 +125,7 @@ def _limit_file_size(size: int) -> Iterator[None]:
 
 
 def receive(
-    directory: str, name: str, *, fetch: Callable[[str], None], sha256: str, keep: int
+    directory: str, name: str, *, fetch: Callable[[str], object], sha256: str, keep: int
 ) -> tuple[str, list[str]]:
     """Receive a snapshot from a host. It gets its final name after it was verified. Only then are older ones deleted.
 

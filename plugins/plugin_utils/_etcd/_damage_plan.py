@@ -21,6 +21,7 @@ START_OTHERS = "start_others"
 RESTORE = "restore"
 
 
+RESTORE_ADVICE = "Run the playbook restore with -e restore_from=members, which shows what data is left."
 RECREATE_EVENTS_ADVICE = (
     "Run the playbook site with -e cluster_events_store=shared, and then without. Only the Events are lost."
 )
@@ -51,7 +52,7 @@ def describe_remedy(chosen_remedy: str, damaged: Collection[str], *, component: 
         f"run the playbook maintain_etcd with {format_repair_option(damaged)}. "
         "It keeps the data as a copy, and lets the member join again."
     )
-    last_resort = RECREATE_EVENTS_ADVICE if component == EVENTS_ETCD else "Run the playbook restore with a snapshot."
+    last_resort = RECREATE_EVENTS_ADVICE if component == EVENTS_ETCD else RESTORE_ADVICE
     if chosen_remedy == START_OTHERS:
         return f"Once the other members have quorum, {rejoin} If they cannot get it: {last_resort}"
     if chosen_remedy == REJOIN:

@@ -30,7 +30,7 @@ MAX_QUOTA_BYTES = 8 << 30
 
 # Flags that cause a loss of data or quorum, and have no use in a running cluster.
 _FORBIDDEN = {
-    "force-new-cluster": "it throws away all other members at each start; restore a snapshot instead",
+    "force-new-cluster": "it throws away all other members at each start; run the playbook restore with -e restore_from=members instead",
     "unsafe-no-fsync": "acknowledged writes are lost when a host loses its power",
 }
 

@@ -209,7 +209,7 @@ def merge_views(views: Mapping[str, MemberView]) -> MajorityView:
         problem = (
             f"No etcd member answers through the quorum ({failures}). Without quorum no member is replaced. "
             "Start the hosts that are down, and run site. "
-            "If the data of most members is lost, run the playbook restore."
+            "If the data of most members is lost, run the playbook restore with -e restore_from=members."
         )
         return MajorityView(problem=problem)
 

@@ -264,6 +264,7 @@ STRUCTURES: Mapping[str, Spec] = {
     "remove_hosts": NAMES,
     "remove_members": NAMES,
     "restore_lost_keys": NAMES,
+    "restore_members": NAMES,
     "rotate_only": NAMES,
 }
 """Roles get these variables from the topology, or through the filter as_declared. So they also work with C(-e)."""

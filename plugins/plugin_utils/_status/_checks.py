@@ -61,7 +61,7 @@ CHECKS = (
         "etcd_data",
         "Is the data of each etcd member intact?",
         _etcd_data.check_etcd_data,
-        "Run `maintain_etcd` with `etcd_corrupt_member`, or `restore` without a quorum.",
+        "Run `maintain_etcd` with `etcd_corrupt_member`, or without a quorum `restore` with `restore_from=members`.",
     ),
     Check(
         "runtime_data",
@@ -81,7 +81,7 @@ CHECKS = (
         "etcd",
         "Does etcd have a leader, healthy members, free space and no alarm?",
         _control_plane.check_etcd,
-        "Read the journal of the member, or run `maintain_etcd`.",
+        "Read the journal of the member, or run `maintain_etcd`. If most members are lost, run `restore`.",
     ),
     Check(
         "etcd_events",

@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan, _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
@@ -81,9 +82,33 @@ def _report_unreachable_etcd(facts: ClusterFacts, command: str) -> Iterator[Stat
     # An API server is ready only if etcd has quorum. With --limit, the run may have no member.
     if facts.api.is_ready or members.isdisjoint(facts.hosts):
         yield StatusFinding(WARNING, ETCD, f"the members could not be queried: {facts.etcd.problem}", command)
+    elif recovery := _find_recovery(facts):
+        yield recovery
     elif not members.issubset(facts.get_broken_hosts(ETCD)):
         what = f"there is no quorum, so the API does not work. {facts.etcd.problem}"
         yield StatusFinding(BROKEN, ETCD, what, command, tuple(facts.topology["masters"]), also=(API,))
+
+
+def _find_recovery(facts: ClusterFacts) -> StatusFinding | None:
+    """Name the recovery that loses least, if too few members are left for a quorum."""
+    members = facts.topology["etcd"]
+    observed = [name for name in members if name in facts.hosts and not facts.hosts[name].problem]
+    absent = [name for name in members if name not in observed]
+    survivors = [name for name in observed if not facts.hosts[name].lacks_etcd_data]
+    if not observed or len(survivors) >= _quorum.compute_quorum(len(members)):
+        return None
+
+    sentences = ["there is no quorum, so the API does not work"]
+    if absent:
+        sentences.append(f"First try to bring back {show_hosts(absent)} with the data, which loses least")
+    if survivors:
+        sentences.append(f"The data on {show_hosts(survivors)} can rebuild etcd")
+        option = _recovery_plan.OPTION
+    else:
+        sentences.append(f"There is no etcd data on {show_hosts(observed)}")
+        option = "-e restore_snapshot=latest"
+    command = format_playbook(facts, "restore", option)
+    return StatusFinding(BROKEN, ETCD, ". ".join(sentences), command, tuple(facts.topology["masters"]), also=(API,))
 
 
 def check_events_etcd(facts: ClusterFacts) -> Iterator[StatusFinding]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan, _recovery_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._damage_plan import EVENTS_ETCD, MAIN_ETCD
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._control_plane import describe_fault_tolerance
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
@@ -29,7 +29,7 @@ def check_etcd_data(facts: ClusterFacts) -> Iterator[StatusFinding]:
         has_quorum = quorums[component] or facts.api.is_ready
         remedy = _damage_plan.choose_remedy(damaged, members=len(facts.topology["etcd"]), has_quorum=has_quorum)
         if component == MAIN_ETCD:
-            last_resort = format_playbook(facts, "restore", "-e restore_snapshot=latest")
+            last_resort = format_playbook(facts, "restore", _recovery_plan.OPTION)
             suffix = describe_fault_tolerance(facts)
         else:
             last_resort = format_playbook(facts, "site", "-e cluster_events_store=shared")

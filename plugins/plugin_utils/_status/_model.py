@@ -82,6 +82,7 @@ class HostState:
         events_quorum: whether this member has a quorum.
         events_percent: size of its database, in percent of the quota.
         etcd_damage: what shows that the data of its members is damaged, by their component.
+        lacks_etcd_data: whether it is an etcd node without any data.
         policies: the NetworkPolicies of the cluster, on masters.
         addresses: its IPv4 addresses.
         lost_address: the address that its components are set up for, if it is none of these.
@@ -117,6 +118,7 @@ class HostState:
     events_quorum: bool = False
     events_percent: float = 0.0
     etcd_damage: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    lacks_etcd_data: bool = False
     policies: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
     lost_address: str = ""

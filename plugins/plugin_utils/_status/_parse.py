@@ -167,6 +167,8 @@ def _add_etcd_members(host: HostState, observation: Observation) -> HostState:
     if etcd:
         snapshot_time = find_newest_snapshot_time([etcd.get("snapshot")])
         host = dataclasses.replace(host, free=min(host.free, etcd["free"]), snapshot=snapshot_time)
+        has_data = etcd.get("member") or etcd.get("damage") or etcd.get("elsewhere")
+        host = dataclasses.replace(host, lacks_etcd_data=not has_data)
     if events:
         host = dataclasses.replace(
             host,

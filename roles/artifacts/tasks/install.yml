@@ -7,7 +7,7 @@
     packages: >-
       {{ artifacts_extra | quorate.kubernetes.as_mapping
       | quorate.kubernetes.artifact_packages(images=cluster_topology.further_images if artifacts_bundle else {}) }}
-    kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds }}"
+    kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds | reject('in', __artifacts_later_kinds) | list }}"
     versions: "{{ cluster_topology.versions }}"
     destination: "{{ cluster_topology.binaries.kubernetes | dirname | dirname }}"
     images: "{{ artifacts_images == 'archives' }}"

@@ -22,7 +22,6 @@ argument_specs:
         description:
           - Directory of the write-ahead log, for example the mount point of a faster disk. Only etcd may use it. By default the log is with the data.
           - To change it, move the data of one member after the other, as docs/etcd.md#move-the-etcd-data-to-another-disk describes.
-          - The playbook restore works only if this variable is empty.
         type: str
         default: ''
       etcd_quota_bytes:

@@ -9,6 +9,8 @@
     token: "{{ __etcd_token }}"
     minimum_revision: "{{ __etcd_minimum_revision }}"
     data_directory: "{{ etcd_data_directory }}"
+    log_directory: "{{ etcd_log_directory or omit }}"
+    replaces: "{{ __etcd_replaces }}"
     state: restored
   register: etcd_restored
   # In check mode the snapshot was not copied to the host.
@@ -41,6 +43,15 @@
   run_once: true
   # In check mode nothing was started.
   when: not ansible_check_mode
+
+- name: Keep lost masters from starting with the former data
+  quorate.kubernetes.etcd_fence:
+    endpoints: "{{ __etcd_other_endpoints }}"
+    clusters: "{{ __etcd_replaces | list }}"
+  # The record belongs to the cluster.
+  run_once: true
+  # In check mode nothing was started.
+  when: __etcd_replaces | length > 0 and not ansible_check_mode
 
 - name: Report where the former data is
   ansible.builtin.debug:

@@ -1,4 +1,10 @@
 ---
+# Where the data comes from: snapshot, or members for the etcd member with the newest data. Set it for one run only.
+restore_from: snapshot
+
+# With restore_from=members, the hosts whose data may be used, even if other data is newer. Empty for all. Set it for one run only.
+restore_members: []
+
 # Snapshot to restore, a file on the control node. Relative paths start at the cluster directory. Set it for one run only.
 # latest is the newest one in cluster_remote, or without backup storage the newest one on the control node.
 restore_snapshot: ""
@@ -17,3 +23,6 @@ restore_skip_damaged: false
 
 # Path of the copy of the snapshot on the members. It is deleted after the restore.
 restore_path: /var/lib/quorate/restore.db
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__restore_is_stopped: false  # whether the run has stopped etcd

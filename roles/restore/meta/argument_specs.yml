@@ -11,6 +11,19 @@ argument_specs:
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:
+      restore_from:
+        description:
+          - Where the data comes from. Set it for one run only, as an extra variable.
+          - V(snapshot) restores C(restore_snapshot). V(members) takes the newest data that an etcd member still has, including its write-ahead log.
+        type: str
+        choices: [snapshot, members]
+        default: snapshot
+      restore_members:
+        description:
+          - With C(restore_from=members), the hosts whose data may be used, even if another host or a backup has newer data. Empty for all.
+          - A list, or names separated by commas. Set it for one run only, as an extra variable.
+        type: raw
+        default: []
       restore_path:
         description:
           - Path of the copy of the snapshot on the members.
@@ -21,6 +34,7 @@ argument_specs:
         description:
           - Snapshot to restore, a file on the control node. Relative paths start at the cluster directory.
           - V(latest) is the newest one in C(cluster_remote), or without backup storage the newest one on the control node.
+          - The playbook restore_objects reads it too, and takes V(latest) if it is empty.
         type: str
         default: ''
       restore_confirmed:

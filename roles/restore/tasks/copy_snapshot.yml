@@ -3,7 +3,7 @@
 - name: Convert the snapshot to the current keys
   ansible.builtin.import_tasks: read_snapshot.yml
   vars:
-    __restore_name: "{{ __restore_source.snapshot | default(restore_snapshot) }}"
+    __restore_name: "{{ __restore_survivors.path if __restore_from_members else __restore_source.snapshot | default(restore_snapshot) }}"
     __restore_wanted: prepared
 
 - name: Create the directory

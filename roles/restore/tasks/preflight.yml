@@ -1,23 +1,23 @@
 ---
-- name: Check that a snapshot is named
+- name: Check that the data has one source
   ansible.builtin.assert:
-    that: restore_snapshot | length > 0
-    fail_msg: "Nothing was changed, because no snapshot is named. {{ __restore_usage }}"
+    that: __restore_source_problem | length == 0
+    fail_msg: "Nothing was changed, because {{ __restore_source_problem }}"
     quiet: true
+
+- name: Compare the members
+  ansible.builtin.include_tasks: choose_member.yml
+  when: __restore_from_members
 
 - name: Verify the snapshot, and find its keys
   ansible.builtin.import_tasks: read_snapshot.yml
   vars:
-    __restore_name: "{{ restore_snapshot }}"
+    __restore_name: "{{ __restore_survivors.path if __restore_from_members else restore_snapshot }}"
     __restore_wanted: checked
 
-- name: Check that the write-ahead log is with the data
-  ansible.builtin.assert:
-    that: not (etcd_log_directory | default(''))
-    fail_msg: >-
-      Nothing was changed. A snapshot can be restored only with the write-ahead log beside the data. Remove etcd_log_directory from the inventory, and run
-      restore again.
-    quiet: true
+- name: Compare the snapshot with the members
+  ansible.builtin.include_tasks: compare_members.yml
+  when: not __restore_from_members
 
 - name: Check that all masters and members are reachable
   ansible.builtin.assert:
@@ -25,6 +25,7 @@
     fail_msg: >-
       Nothing was changed. {{ __restore_unreachable | join(', ') }} cannot be reached. An API server or an etcd member that still runs there would keep
       using the old data. Start the host, or replace it. If it is off for good, remove it from the inventory. Leave out --limit.
+      {{ ([''] + __restore_survivors.notes) | join(__restore_newline) }}
     quiet: true
 
 - name: Ask for confirmation
@@ -33,7 +34,7 @@
     fail_msg: "{{ __restore_question }}"
     quiet: true
 
-- name: Report what differs from the snapshot
+- name: Report what is restored
   ansible.builtin.debug:
-    msg: "{{ __restore_source.notes }}"
-  when: __restore_source.notes | length > 0
+    msg: "{{ __restore_notes }}"
+  when: __restore_notes | length > 0

@@ -13,15 +13,44 @@ __restore_unreachable: "{{ __restore_needed | reject('in', ansible_play_hosts) |
 __restore_restarted: >-
   {{ cluster_topology.nodes | map('extract', hostvars) | selectattr('restore_restarted', 'defined') | map(attribute='inventory_hostname') | list }}
 
-__restore_usage: >-
-  Name a snapshot on the control node with -e restore_snapshot=PATH, or the newest one with -e restore_snapshot=latest. The playbooks save snapshots in
-  {{ __restore_snapshots }}.
+__restore_from_members: "{{ restore_from == 'members' }}"
+__restore_members: "{{ restore_members | quorate.kubernetes.as_declared('restore_members') }}"
+__restore_strangers: "{{ __restore_members | reject('in', __restore_needed) | list }}"
+__restore_observed: "{{ ansible_facts.host_observation.etcd or {} }}"
+__restore_member_has_quorum: "{{ __restore_observed.quorum | default(false) }}"
+# The inventory may name other directories than the member has used.
+__restore_directories: "{{ [etcd_data_directory | default('/var/lib/etcd')] + __restore_observed.elsewhere | default([]) }}"
+# A preview saves nothing.
+__restore_saves: >-
+  {{ restore_confirmed == cluster_topology.name and not __restore_unreachable and (etcd_snapshot_destination is undefined or etcd_snapshot_destination != '') }}
 
-__restore_question: |-
-  Nothing was changed. This run would restore the cluster {{ cluster_topology.name }} from {{ __restore_source.snapshot }}
+__restore_has_new_writes: >-
+  {{ lookup('quorate.kubernetes.plan', 'survey.with_quorum') | length > 0
+  or ansible_play_hosts | map('extract', hostvars, ['__restore_stopped', 'has_new_entries']) is any }}
+
+__restore_source_problem: >-
+  {{ 'restore_from=members takes no snapshot. Leave out either that or restore_snapshot.' if __restore_from_members and restore_snapshot
+  else 'restore_members needs -e restore_from=members' if __restore_members and not __restore_from_members
+  else 'restore_members has hosts that are no masters or etcd nodes: ' ~ __restore_strangers | join(', ') if __restore_strangers
+  else 'no snapshot is named. ' ~ __restore_usage if not __restore_from_members and not restore_snapshot
+  else '' }}
+
+__restore_usage: >-
+  If an etcd member still has its data, -e restore_from=members loses least.
+  Otherwise name a snapshot on the control node with -e restore_snapshot=PATH, or the newest one with -e restore_snapshot=latest.
+  The playbooks save snapshots in {{ __restore_snapshots }}.
+
+__restore_notes: "{{ __restore_survivors.notes + __restore_source.notes }}"
+__restore_member_summary: "the etcd data of {{ __restore_survivors.host | default('') }}."
+__restore_snapshot_summary: |-
+  {{ __restore_source.snapshot }}
   ({{ (__restore_source.size / 1048576) | round(1) }} MiB, written {{ __restore_source.modified }}, SHA-256 {{ __restore_source.sha256 }}).
   What was written to the API since then is lost: new objects are gone, changed objects have their old content, and deleted objects exist again.
-  {{ (__restore_source.notes + [__restore_state]) | join(__restore_newline) }}
+__restore_summary: "{{ __restore_member_summary if __restore_from_members else __restore_snapshot_summary }}"
+
+__restore_question: |-
+  Nothing was changed. This run would restore the cluster {{ cluster_topology.name }} from {{ __restore_summary }}
+  {{ (__restore_notes + [__restore_state]) | join(__restore_newline) }}
   All API servers ({{ cluster_topology.masters | join(', ') }}) and etcd members stop meanwhile. Pods keep running until controllers act on the old state.
   A new etcd cluster replaces the old one, on {{ cluster_topology.etcd | join(', ') }}. The former data is renamed on the hosts and kept.
   To confirm, add -e restore_confirmed={{ cluster_topology.name }}

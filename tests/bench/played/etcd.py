@@ -67,12 +67,15 @@ class Store:
         self.leader: int = found.get("leader", 0)
         self.users: dict[str, list[str]] = found.get("users", {})
         self.requires_user: bool = found.get("requires_user", False)
+        self.revision: int = found.get("revision", 1000)
+        self.replaces: dict[str, list[int]] = found.get("replaces", {})
 
     def save(self) -> None:
         self._path.parent.mkdir(exist_ok=True)
         values = {path: content.hex() for path, content in self.values.items()}
         access = {"users": self.users, "requires_user": self.requires_user}
-        self._path.write_text(json.dumps({"members": self.members, "values": values, "leader": self.leader, **access}))
+        log = {"leader": self.leader, "revision": self.revision, "replaces": self.replaces}
+        self._path.write_text(json.dumps({"members": self.members, "values": values, **log, **access}))
 
     def bootstrap(self, initial_cluster: str, token: str) -> None:
         pairs = [one.split("=") for one in initial_cluster.split(",")]
@@ -269,9 +272,7 @@ class Member(Machine):
         if given.get(CHECK):
             return result
         if state == "present":
-            nodes = {host.name: host.state["node"] for host in self.everyone() if host.state["node"]}
-            path.parent.mkdir(parents=True, exist_ok=True)
-            snapshots.write(path, {**self._reach(given).values, NODES: json.dumps(nodes).encode()})
+            self._save(self._reach(given), path)
             result["removed"] = _snapshot_plan.list_expired(
                 [one.name for one in path.parent.iterdir()], int(given.get("keep", 0))
             )
@@ -292,6 +293,30 @@ class Member(Machine):
         }
         return {**result, "snapshot": facts}
 
+    def _save(self, store: Store, path: Path) -> None:
+        nodes = {host.name: host.state["node"] for host in self.everyone() if host.state["node"]}
+        path.parent.mkdir(parents=True, exist_ok=True)
+        values = {**store.values, NODES: json.dumps(nodes).encode()}
+        snapshots.write(path, values, first_revision=store.revision - len(values))
+
+    def etcd_data(self, given):
+        """No played member lags."""
+        if not (store := self.store()):
+            return {"member": {}}
+        ids = {name: f"{self.state['data'][OBJECTS.unit][name]:x}" for name in ("cluster", "member")}
+        member = {**ids, "term": 2, "index": store.revision, "replaces": store.replaces}
+        if damage := self.damage(OBJECTS.unit):
+            member["damage"] = damage
+        elif given.get("snapshot"):
+            path = self.path(given["path"])
+            self._save(store, path)
+            member["sha256"] = hashlib.sha256(path.read_bytes()).hexdigest()
+        return {"member": member}
+
+    def etcd_fence(self, given):
+        self._reach(given)
+        return {"changed": True, "plan": []}
+
     def etcd_drill(self, given):
         directory, result = self.path(DRILL), {}
         if given.get(CHECK):
@@ -311,6 +336,8 @@ class Member(Machine):
         store = Store(self, OBJECTS, _identity(OBJECTS.unit, given["token"]))
         if not store.exists:
             store.values = values_of(path)
+            store.revision = int(given.get("minimum_revision", store.revision))
+            store.replaces = given.get("replaces", {})
             nodes = json.loads(store.values.pop(NODES, b"{}"))
             store.bootstrap(given["initial_cluster"], given["token"])
             for host in self.everyone():

@@ -31,6 +31,11 @@ __etcd_bootstrap_file:
   owner: etcd
   restart: false
 
+# They keep a master that has missed a restore from serving its old data. No API server of the restored cluster uses other former members.
+__etcd_fence_files:
+  - {path: /usr/local/lib/quorate/fence_member.py, content: "{{ lookup('ansible.builtin.file', 'fence_member.py', rstrip=false) }}", restart: false}
+  - {path: /etc/systemd/system/etcd.service.d/05-fence.conf, template: fence.conf.j2, restart: false}
+
 __etcd_objects_components:
   - name: etcd
     unit_template: "{{ etcd_unit_template }}"
@@ -38,7 +43,9 @@ __etcd_objects_components:
     directories: "{{ __etcd_directories }}"
     data_directories: "{{ [__etcd_directory, __etcd_log_directory] | select | list }}"
     # On a node, the role node writes the files for the distribution.
-    files: "{{ [__etcd_bootstrap_file] + ([] if 'node' in __etcd_self.kinds else __etcd_self.kinds | quorate.kubernetes.distribution_files) }}"
+    files: >-
+      {{ [__etcd_bootstrap_file] + (__etcd_fence_files if 'master' in __etcd_self.kinds else [])
+      + ([] if 'node' in __etcd_self.kinds else __etcd_self.kinds | quorate.kubernetes.distribution_files) }}
     watch:
       - /etc/etcd/pki/ca.crt
     ready: &ready

@@ -26,3 +26,25 @@ def test_without_quorum_restore_is_named(names: list[str], playbook: str) -> Non
     finding = next(one for one in _findings.run_checks(down) if one.check == "etcd_data")
     assert f"quorate.kubernetes.{playbook}" in finding.command
     assert "playbook restore" in finding.what
+
+
+LOST = {"problem": "no connection", "unreachable": True}
+EMPTY = {"lacks_etcd_data": True}
+STOPPED = {"units": {"etcd": "inactive"}}
+
+
+@pytest.mark.parametrize(
+    ("hosts", "options"),
+    [
+        pytest.param([LOST, LOST, {}], ["restore_from=members"], id="survivor runs"),
+        pytest.param([LOST, EMPTY, STOPPED], ["restore_from=members"], id="survivor is stopped"),
+        pytest.param([EMPTY, EMPTY, EMPTY], ["restore_snapshot=latest"], id="no data"),
+        pytest.param([LOST, STOPPED, {}], [], id="a majority has its data"),
+        pytest.param([LOST, LOST, LOST], [], id="nothing is known"),
+    ],
+)
+def test_recovery_that_loses_least_is_named(hosts: list[dict], options: list[str]) -> None:
+    servers = dict.fromkeys(MASTERS, "no answer")
+    down = facts(hosts=dict(zip(MASTERS, hosts)), etcd={"problem": "no quorum"}, servers=servers)
+    commands = [one.command for one in _findings.run_checks(down)]
+    assert [command.split()[-1] for command in commands if ".restore" in command] == options

@@ -155,6 +155,7 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
         free=5.0,
         snapshot=1_800_000_000.0,
         addresses=("127.0.0.1",),
+        lacks_etcd_data=True,
     )
 
 

@@ -1,0 +1,17 @@
+---
+# Two of three masters lose their power. The cluster is recovered from the third, and then they return.
+scenario:
+  name: recovery
+  test_sequence:
+    - create
+    - side_effect prepare.yml
+    - converge
+    - verify
+    - verify ../shared/secrets
+    - destroy
+verifier:
+  # The shared tests expect a cluster that no test has changed.
+  additional_files_or_dirs: []
+  options:
+    # Within a file, each test needs the cluster that the one before it has left.
+    exitfirst: true

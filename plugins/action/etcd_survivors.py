@@ -1,0 +1,125 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module etcd_survivors. It compares data on the control node. No host is contacted."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, ClassVar
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+    _backups,
+    _snapshot,
+    _snapshot_files,
+    _snapshot_origin,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan, _survivors
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._recovery_plan import MemberData
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _folder_owners
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+
+
+class ActionModule(_base.LocalAction):
+    """Choose the member with the newest data, or compare the members with a snapshot."""
+
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "keep": {"type": "int", "default": 0},
+        "members": {"type": "list", "elements": "str", "default": []},
+        "remote_settings": {"type": "dict", "default": {}, "no_log": True},
+        "snapshot": {"type": "path"},
+        "snapshot_directory": {"type": "path"},
+        "state": {"type": "str", "choices": ["chosen", "saved", "compared"], "required": True},
+    }
+    ERRORS = (_snapshot.SnapshotError, _snapshot_files.SnapshotError, _local.LocalError, OSError)
+
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        topology = _cluster_topology.get_topology(task_vars)
+        hosts = sorted({*topology["etcd"], *topology["masters"]})
+        members = [member for member in map(_survivors.load, hosts) if member]
+        keeps_data = arguments["state"] != "compared"
+        replaced = _recovery_plan.list_replaced(members, keeps_data=keeps_data)
+        result: dict[str, Any] = {"replaces": {cluster: list(position) for cluster, position in replaced.items()}}
+        if not keeps_data:
+            origin = _snapshot_origin.read_origin(Path(arguments["snapshot"]))
+            notes = _recovery_plan.compare_with_snapshot(members, saved_members=origin.members, index=origin.index)
+            return {**result, "notes": notes}
+
+        sources = task_vars.get("ansible_inventory_sources") or []
+        directory = _snapshot_files.choose_safe_directory(arguments["snapshot_directory"], sources=sources)
+        members = [_survivors.add_revision(member, _survivors.get_snapshot_path(member.host)) for member in members]
+        notes = [_recovery_plan.describe_member(member) for member in members]
+        for host in sorted(set(topology["etcd"]).difference(member.host for member in members)):
+            notes.append(f"{host}: {'no data' if host in task_vars['ansible_play_hosts'] else 'not reached'}")
+        backups, backup_notes = _read_backups(directory, topology, settings=arguments["remote_settings"])
+        notes += backup_notes
+        try:
+            newest = _choose(members, backups, named=arguments["members"])
+        except _recovery_plan.RecoveryError as error:
+            raise _base.Refused("\n".join([f"No data was changed. {error}", *notes])) from None
+
+        path = str(_survivors.get_snapshot_path(newest.host))
+        if arguments["state"] == "saved":
+            if _snapshot_files.is_read_as_inventory(directory, sources=sources):
+                raise _base.Refused(_snapshot_files.explain_unsafe_directory(directory))
+            path = self._save(path, directory, keep=arguments["keep"], task_vars=task_vars)
+            result.update(changed=True, fetched={} if self._task.check_mode else {"path": path})
+        return {**result, "host": newest.host, "path": path, "notes": [*notes, _recovery_plan.describe_loss(newest)]}
+
+    def _save(self, path: str, directory: str, *, keep: int, task_vars: dict[str, Any]) -> str:
+        """Put the snapshot beside the others. Return its path, which check mode leaves as it is."""
+        name = f"{_files.format_timestamp()}.db"
+        self.notes.add(kind="snapshot", name=f"{directory}/{name}", action="save", host=_journal.CONTROL_NODE)
+        if self._task.check_mode:
+            return path
+        is_shared = _folder_owners.claim_backups(directory, task_vars, apply=True)
+        saved, _removed = _snapshot_files.receive(
+            directory,
+            name,
+            fetch=lambda target: shutil.copyfile(path, target),
+            sha256=_files.hash_file(path),
+            keep=0 if is_shared else keep,
+        )
+        return saved
+
+
+def _choose(members: Sequence[MemberData], backups: Mapping[str, int], *, named: Sequence[str]) -> MemberData:
+    if named:
+        return _recovery_plan.choose_newest([member for member in members if member.host in named])
+    newest = _recovery_plan.choose_newest(members)
+    _recovery_plan.check_backups(newest, backups)
+    return newest
+
+
+def _read_backups(
+    directory: str, topology: _cluster_topology.Topology, *, settings: Mapping[str, Any]
+) -> tuple[dict[str, int], list[str]]:
+    """Return the revisions of the latest backups by their value of restore_snapshot, and a line about each.
+
+    A backup that cannot be read must not hold up a recovery.
+    """
+    revisions = {}
+    notes = []
+    local = max(_backups.list_snapshots(directory), default=None)
+    paths = {str(local): local} if local else {}
+    if topology["remote"]:
+        try:
+            storage = _client.BackupStorage(topology["remote"]["path"], settings)
+            stored, _is_new = _backups.fetch_latest(storage, directory, apply=False)
+            if not local or stored.name > local.name:
+                stored, _is_new = _backups.fetch_latest(storage, str(_run_folder.path("latest")), apply=True)
+                paths[_backups.LATEST] = stored
+        except (_client.StorageError, _local.LocalError, OSError) as error:
+            notes.append(f"backup storage: not compared: {error}")
+    for name, path in paths.items():
+        try:
+            revisions[name] = _snapshot_origin.read_revision(path)
+            notes.append(f"backup {path.name}: revision {revisions[name]}")
+        except _snapshot.SnapshotError as error:
+            notes.append(f"backup {path.name}: not compared: {error}")
+    return revisions, notes or ["backup: none was found"]

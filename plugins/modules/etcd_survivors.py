@@ -1,0 +1,83 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: etcd_survivors
+short_description: Compare the data of the etcd members, and choose the newest
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Compares what M(quorate.kubernetes.etcd_data) has read in this run, and the latest backup.
+  - The module runs on the control node. No host is contacted.
+extends_documentation_fragment:
+  - quorate.kubernetes._attributes
+  - quorate.kubernetes._attributes.action
+  - quorate.kubernetes._internal
+options:
+  keep:
+    description:
+      - With O(state=saved), how many snapshots to keep in O(snapshot_directory). V(0) keeps all.
+    type: int
+    default: 0
+  members:
+    description:
+      - The hosts to choose from, even if other data is newer. Empty for all.
+    type: list
+    elements: str
+    default: []
+  remote_settings:
+    description:
+      - Options of rclone for the backup storage.
+    type: dict
+    default: {}
+  snapshot:
+    description:
+      - With O(state=compared), the snapshot that is to be restored.
+    type: path
+  snapshot_directory:
+    description:
+      - Directory of the snapshots on the control node.
+    type: path
+  state:
+    description:
+      - V(chosen) finds the newest data, and V(saved) also saves it in O(snapshot_directory).
+      - V(compared) only says which hosts have newer data than O(snapshot).
+    type: str
+    choices: [chosen, saved, compared]
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Choose the member with the newest data
+  quorate.kubernetes.etcd_survivors:
+    snapshot_directory: "{{ inventory_dir }}/snapshots"
+    state: chosen
+"""
+
+RETURN = r"""
+fetched:
+  description: The C(path) of the saved snapshot, as M(quorate.kubernetes.etcd_snapshot) returns it. Empty in check mode.
+  returned: with O(state=saved)
+  type: dict
+host:
+  description: The host with the newest data.
+  returned: unless O(state=compared)
+  type: str
+notes:
+  description: The comparison, and what may be lost.
+  returned: always
+  type: list
+  elements: str
+path:
+  description: The snapshot of the newest data, on the control node.
+  returned: unless O(state=compared)
+  type: str
+replaces:
+  description: The value for the option C(replaces) of M(quorate.kubernetes.etcd_snapshot).
+  returned: always
+  type: dict
+"""

@@ -1,0 +1,44 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: reads from a snapshot which members its cluster had, and how new it is."""
+
+from __future__ import annotations
+
+import dataclasses
+from pathlib import Path
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _protobuf, _snapshot
+
+_ALARM_MEMBER_FIELD = 1
+_ALARM_KIND_FIELD = 2
+_CORRUPT = 2
+
+
+@dataclasses.dataclass(frozen=True)
+class SnapshotOrigin:
+    """The index of the last applied entry, the IDs of all members, and of those with the alarm CORRUPT."""
+
+    index: int
+    members: frozenset[str]
+    corrupt: frozenset[str]
+
+
+def read_origin(path: Path) -> SnapshotOrigin:
+    with _snapshot.open_database(path) as database:
+        index = dict(database.read_items(b"meta")).get(b"consistent_index", b"")
+        members = [name.decode(errors="replace") for name, _member in database.read_items(b"members")]
+        alarms = [dict(_protobuf.parse_fields(alarm)) for alarm, _empty in database.read_items(b"alarm")]
+    corrupt = [alarm.get(_ALARM_MEMBER_FIELD, 0) for alarm in alarms if alarm.get(_ALARM_KIND_FIELD) == _CORRUPT]
+    return SnapshotOrigin(
+        index=int.from_bytes(index, "big"),
+        members=frozenset(members),
+        corrupt=frozenset(f"{member:x}" for member in corrupt if isinstance(member, int)),
+    )
+
+
+def read_revision(path: Path) -> int:
+    """Read the revision of the last write. It is 0 if nothing was ever written."""
+    with _snapshot.open_database(path) as database:
+        last = max((revision for revision, _record in database.read_items(_snapshot.RECORDS_BUCKET)), default=b"")
+    return int.from_bytes(last[:8], "big")

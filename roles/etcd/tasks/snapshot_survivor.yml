@@ -1,0 +1,18 @@
+---
+- name: Check that the snapshot has a place on the control node
+  ansible.builtin.assert:
+    that: etcd_snapshot_destination | length > 0
+    fail_msg: No snapshot was saved. Without a quorum of etcd it is saved only on the control node, so set etcd_snapshot_destination.
+    quiet: true
+
+- name: Save the data of the member that has the newest
+  quorate.kubernetes.etcd_survivors:
+    snapshot_directory: "{{ etcd_snapshot_destination }}"
+    remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
+    keep: "{{ etcd_snapshot_destination_keep }}"
+    state: saved
+  register: __etcd_saved
+
+- name: Report whose data the snapshot has
+  ansible.builtin.debug:
+    msg: "{{ ['etcd has no quorum, so the snapshot has the data of ' ~ __etcd_saved.host ~ '.'] + __etcd_saved.notes }}"

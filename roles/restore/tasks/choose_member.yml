@@ -1,0 +1,10 @@
+---
+- name: Choose the member with the newest data
+  quorate.kubernetes.etcd_survivors:
+    members: "{{ __restore_members }}"
+    snapshot_directory: "{{ __restore_snapshots }}"
+    remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
+    state: "{{ 'saved' if __restore_saves else 'chosen' }}"
+  # One choice for all members.
+  run_once: true
+  register: __restore_survivors

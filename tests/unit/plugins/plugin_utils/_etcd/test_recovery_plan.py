@@ -1,0 +1,80 @@
+"""Which data a recovery takes, and when it leaves the choice to the user."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _protobuf, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan, _survivors
+
+OLD, NEW = "a" * 16, "b" * 16
+
+
+def members(*all_facts):
+    found = []
+    for number, facts in enumerate(all_facts, start=1):
+        member = _recovery_plan.parse_member(f"m{number}", {"cluster": OLD, "term": 2, "index": 50, **facts})
+        found.append(dataclasses.replace(member, revision=facts.get("revision", 40)))
+    return found
+
+
+UNREAD = {"problem": "no space", "revision": 0}
+RESTORED = {"cluster": NEW, "term": 1, "index": 3, "replaces": {OLD: [2, 50]}}
+
+
+@pytest.mark.parametrize(
+    ("older", "newer"),
+    [
+        pytest.param({}, {"index": 51}, id="longer log"),
+        pytest.param({"index": 60, "revision": 49}, {"term": 3}, id="later term"),
+        pytest.param({"index": 60, "damage": "x", "revision": 0}, {}, id="damaged database"),
+        pytest.param({"damage": "x"}, {}, id="whole log before an equal database"),
+        pytest.param({}, {"cluster": "", "index": 0, "damage": "x", "revision": 41}, id="newer database without log"),
+        pytest.param(UNREAD, {}, id="unread member has nothing newer"),
+        pytest.param({}, RESTORED, id="interrupted recovery"),
+    ],
+)
+def test_newest_data_is_chosen(older, newer):
+    assert _recovery_plan.choose_newest(members(older, newer)).host == "m2"
+    assert _recovery_plan.choose_newest(members(newer, older)).host == "m1"
+
+
+@pytest.mark.parametrize(
+    ("all_facts", "option"),
+    [
+        pytest.param([], "restore_snapshot", id="no data"),
+        pytest.param([{"damage": "x", "revision": 0}], "restore_snapshot", id="only damaged data"),
+        pytest.param([{}, {**UNREAD, "index": 51}], "restore_members", id="newest is unread"),
+        pytest.param([{}, {"index": "x", "revision": 0}], "restore_members", id="invalid answer"),
+        pytest.param([{}, {"cluster": NEW}], "restore_members", id="foreign cluster"),
+        pytest.param([{"index": 51}, RESTORED], "restore_members", id="former cluster has gone on"),
+    ],
+)
+def test_doubt_is_refused(all_facts, option):
+    with pytest.raises(_recovery_plan.RecoveryError, match=option):
+        _recovery_plan.choose_newest(members(*all_facts))
+
+
+def test_interrupted_restore_of_a_snapshot_does_not_hide_the_former_data():
+    replaces = _recovery_plan.list_replaced(members({}), keeps_data=False)
+    assert list(replaces) == [OLD]
+    with pytest.raises(_recovery_plan.RecoveryError):
+        _recovery_plan.choose_newest(members({}, {**RESTORED, "replaces": replaces}))
+
+
+def test_newer_backup_is_not_passed_over():
+    [member] = members({})
+    _recovery_plan.check_backups(member, {"latest": 40})
+    with pytest.raises(_recovery_plan.RecoveryError, match="restore_snapshot=latest"):
+        _recovery_plan.check_backups(member, {"local.db": 41, "latest": 42})
+
+
+@pytest.mark.parametrize(("corrupt", "revision"), [(0xA, 0), (0, 0), (0xB, 7)], ids=["itself", "unknown", "another"])
+def test_member_with_the_alarm_corrupt_is_not_usable(tmp_path, corrupt, revision):
+    alarm = _protobuf.encode_message([(1, corrupt), (2, 2)])
+    buckets = {b"alarm": [(alarm, b"")], b"key": [((7).to_bytes(8, "big"), b"")], b"members": [], b"meta": []}
+    _snapshot.write(tmp_path / "db", buckets.items())
+    member = _recovery_plan.MemberData("m1", member="a")
+    assert _survivors.add_revision(member, tmp_path / "db").revision == revision
