@@ -11,8 +11,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _survivors
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files, _survivors
 
 
 class ActionModule(_host_action.HostAction):

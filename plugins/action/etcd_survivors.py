@@ -18,8 +18,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
     _snapshot,
     _snapshot_files,
     _snapshot_origin,
+    _survivors,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan, _survivors
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._recovery_plan import MemberData
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _folder_owners
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client

@@ -204,6 +204,7 @@ def test_each_number_has_a_rule_and_a_valid_default(role: Path) -> None:
 # Templates that no variable can replace, with the reason.
 FIXED_TEMPLATES = {
     "etcd/bootstrap.env.j2": "the collection reads this file back to decide whether a member may bootstrap a cluster",
+    "etcd/fence.conf.j2": "it is no unit, and a drop-in of the user can override it",
     "flannel/nftables-mode.sh.j2": "the repairs of the pod network look for the chains that it writes",
 }
 

@@ -4,9 +4,14 @@
     name: quorate.kubernetes.cluster
     tasks_from: observe
 
+- name: Check the data of the etcd for Events
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.etcd
+    tasks_from: check_events_data
+  vars: {__etcd_instance: events}
+
 - name: Bootstrap the etcd for Events
   ansible.builtin.include_role:
     name: quorate.kubernetes.etcd
-    tasks_from: "{{ item }}"
-  loop: [check_events_data, bootstrap]
+    tasks_from: bootstrap
   vars: {__etcd_instance: events}

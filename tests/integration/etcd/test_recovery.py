@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _data_copy
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot, _snapshot_origin
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan, _survivors
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot, _snapshot_origin, _survivors
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
 
 from .harness import NEWER, OLDER, Cluster, Host, Writer, binaries, wait_until
 from .test_snapshot import restore, snapshot

@@ -6,8 +6,8 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _protobuf, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan, _survivors
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _protobuf, _snapshot, _survivors
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
 
 OLD, NEW = "a" * 16, "b" * 16
 
