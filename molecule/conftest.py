@@ -20,6 +20,7 @@ from lab import paths, platform, versions
 from tests.cluster.api import Api, connect
 from tests.cluster.etcd import EVENTS_CLIENT, OPERATOR, all_voters, member_roles, operator_context
 from tests.cluster.hosts import run_command
+from tests.cluster.move import MovingCluster
 from tests.cluster.playbook import inventory_source
 from tests.cluster.ssh import SSH_OPTIONS
 from tests.cluster.wait import wait_until_empty
@@ -261,6 +262,16 @@ def workload(
     workload.deploy()
     yield workload
     workload.remove()
+
+
+@pytest.fixture(scope="module")
+def moving_cluster(
+    inventory: Path, addresses: Mapping[str, str], group_hosts: Callable[[str], list[str]], workload: Workload
+) -> Iterator[MovingCluster]:
+    """The cluster, for tests that change the addresses of its hosts. The inventory is reverted after the file."""
+    cluster = MovingCluster(inventory, addresses, group_hosts, workload)
+    yield cluster
+    cluster.revert_inventory()
 
 
 @pytest.fixture(scope="session")

@@ -173,6 +173,16 @@
         name: quorate.kubernetes.masters
         tasks_from: start_api_server
 
+- name: Stop the nodes that have new addresses
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tasks:
+    - name: Stop the node
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.restore
+        tasks_from: stop_moved_node
+
 # The hosts have changed since they were observed. In check mode they have not, so nothing can be predicted from here on.
 - name: Observe the hosts again
   import_playbook: stages/observe_hosts.yml

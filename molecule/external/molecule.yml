@@ -1,6 +1,6 @@
 ---
 # Dedicated etcd hosts, and flannel with its configuration in etcd. A run is killed during the bootstrap and resumed. Then etcd is upgraded with new
-# settings while clients use the cluster. Finally one host is reset and joins again.
+# settings while clients use the cluster. One host is reset and joins again. Finally all hosts are shut down, and get new addresses.
 # QUORATE_TEST_BEFORE is set only for the playbooks that Molecule runs, so converge creates the state before the upgrade.
 scenario:
   name: external
@@ -13,6 +13,7 @@ scenario:
     - verify ../shared/upgrade
     - verify
     - verify reset_host
+    - verify move
     - verify ../shared/secrets
     - destroy
 ansible:

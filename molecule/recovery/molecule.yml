@@ -1,5 +1,5 @@
 ---
-# Two of three masters lose their power. The cluster is recovered from the third, and then they return.
+# Two of three masters lose their power. The cluster is recovered from the third, and then they return. Finally all get new addresses.
 scenario:
   name: recovery
   test_sequence:
@@ -7,6 +7,7 @@ scenario:
     - side_effect prepare.yml
     - converge
     - verify
+    - verify last
     - verify ../shared/secrets
     - destroy
 verifier:

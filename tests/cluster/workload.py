@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 import datetime
 import json
 import tarfile
@@ -97,6 +98,12 @@ class Workload:
     def image(self) -> str:
         """The image of the pods."""
         return image_name(next(iter(self._archives.values())))
+
+    def through(self, api: Api) -> Workload:
+        """The same workload, seen through another client."""
+        other = copy.copy(self)
+        other._api = api
+        return other
 
     def deploy(self) -> None:
         run_parallel(self._import_image, self._hosts)

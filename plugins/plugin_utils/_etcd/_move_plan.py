@@ -13,8 +13,6 @@ from collections.abc import Collection
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
 
-RESTORE_OPTION = "-e restore_from=members"
-
 
 def needs_restore(members: Collection[str], *, moved: Collection[str], has_quorum: bool) -> bool:
     """Return whether too few members have kept their addresses to form a quorum."""

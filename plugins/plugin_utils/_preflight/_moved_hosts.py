@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _move_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _move_plan, _recovery_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
     PreflightFacts,
@@ -29,7 +29,7 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     if _move_plan.needs_restore(members, moved=moved, has_quorum=has_quorum):
         yield PreflightFinding(
             f"etcd has no quorum, because the address has changed on {show_hosts(moved)}. Nothing was changed. "
-            f"With the new addresses in the inventory, run the playbook restore with {_move_plan.RESTORE_OPTION}. "
+            f"With the new addresses in the inventory, run the playbook restore with {_recovery_plan.OPTION}. "
             "It rebuilds etcd from the data of the members. See docs/move.md.",
             ERROR,
         )

@@ -22,7 +22,7 @@ from typing import Any, TypedDict, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _move_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files as _records
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
@@ -364,7 +364,7 @@ class State:
                 "Nothing was changed. Give each cluster a cluster_remote of its own, or update an outdated inventory. "
                 "If this is that cluster on other masters, add -e cluster_remote_take_over=true. "
                 "If its hosts have just got new addresses, run the playbook restore with "
-                f"{_move_plan.RESTORE_OPTION} -e cluster_remote_take_over=true."
+                f"{_recovery_plan.OPTION} -e cluster_remote_take_over=true."
             )
 
     def _read_local_files(self) -> dict[str, bytes]:

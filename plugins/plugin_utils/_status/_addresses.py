@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _move_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _move_plan, _recovery_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     API,
@@ -32,7 +32,7 @@ def check_addresses(facts: ClusterFacts) -> Iterator[StatusFinding]:
     has_quorum = not facts.etcd.problem or facts.api.is_ready
     if _move_plan.needs_restore(facts.topology["etcd"], moved=moved, has_quorum=has_quorum):
         what += ", so etcd has no quorum"
-        command = format_playbook(facts, "restore", _move_plan.RESTORE_OPTION)
+        command = format_playbook(facts, "restore", _recovery_plan.OPTION)
     outdated = [name for name in moved if facts.topology["hosts"][name]["address"] not in facts.hosts[name].addresses]
     if outdated:
         what += f". First set node_address of {show_hosts(outdated)} to the new one"

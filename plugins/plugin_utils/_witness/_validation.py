@@ -51,7 +51,7 @@ SLICED_NEW_CLUSTER = Finding(
     Kind.SLICE,
     "This AWX job looks like a slice, because its workflow has the name of its job template. "
     "Each slice would build a cluster of its own",
-    "Set Job Slicing to 1. If it is no slice, give the workflow another name",
+    "Set Job Slicing to 1. If it is not a slice, give the workflow another name",
 )
 
 

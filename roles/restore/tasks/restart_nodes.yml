@@ -14,5 +14,5 @@
     arguments:
       name: "{{ item }}"
       state: restarted
-  loop: "{{ (cluster_topology.network.components + ['kube-proxy', 'kubelet']) | select('in', ansible_facts.host_observation.components) | list }}"
+  loop: "{{ __restore_caching_components | select('in', ansible_facts.host_observation.components) | reject('in', __restore_planned_components) | list }}"
   register: restore_restarted

@@ -9,6 +9,16 @@ __restore_snapshots: "{{ etcd_snapshot_destination | default(cluster_topology.di
 __restore_needed: "{{ (cluster_topology.masters + cluster_topology.etcd) | unique | sort }}"
 __restore_unreachable: "{{ __restore_needed | reject('in', ansible_play_hosts) | list }}"
 
+# Not a node that has lost the address which the inventory still has.
+__restore_has_moved: >-
+  {{ ansible_facts.host_observation.lost_address is defined
+  and ansible_facts.host_observation.lost_address != cluster_topology.hosts[inventory_hostname].address }}
+
+__restore_caching_components: "{{ cluster_topology.network.components + ['kube-proxy', 'kubelet'] }}"
+# The stage nodes starts these anyway. Until then, their units may have addresses with which they cannot start.
+__restore_planned_components: >-
+  {{ workers_plan.actions | default({}) | dict2items | selectattr('value', 'in', ['start', 'restart']) | map(attribute='key') | list }}
+
 # Not the workers that are unreachable, or outside of the limit.
 __restore_restarted: >-
   {{ cluster_topology.nodes | map('extract', hostvars) | selectattr('restore_restarted', 'defined') | map(attribute='inventory_hostname') | list }}
@@ -52,6 +62,7 @@ __restore_question: |-
   Nothing was changed. This run would restore the cluster {{ cluster_topology.name }} from {{ __restore_summary }}
   {{ (__restore_notes + [__restore_state]) | join(__restore_newline) }}
   All API servers ({{ cluster_topology.masters | join(', ') }}) and etcd members stop meanwhile. Pods keep running until controllers act on the old state.
+  On a node whose address has changed, all pods are restarted.
   A new etcd cluster replaces the old one, on {{ cluster_topology.etcd | join(', ') }}. The former data is renamed on the hosts and kept.
   To confirm, add -e restore_confirmed={{ cluster_topology.name }}
 

@@ -1,0 +1,41 @@
+"""A cluster with a virtual address and backup storage moves to other addresses, and back."""
+
+import pytest
+
+from tests.cluster import virtual_address
+from tests.cluster.move import FROM_MEMBERS
+from tests.cluster.playbook import assert_ok, kill_playbook_at, run_playbook
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
+NEW_VIRTUAL_ADDRESS = "192.168.77.110"
+TAKE_OVER = "--extra-vars=cluster_remote_take_over=true"
+
+
+def test_hosts_boot_with_new_addresses(moving_cluster, addresses, inventory):
+    moving_cluster.shut_down_and_start({name: address.replace(".77.", ".77.1") for name, address in addresses.items()})
+    moving_cluster.update_inventory(cluster_api_virtual_address=NEW_VIRTUAL_ADDRESS)
+    moving_cluster.assert_restore_is_named()
+    assert_ok(run_playbook("restore", *FROM_MEMBERS, TAKE_OVER, inventory=inventory))
+    assert moving_cluster.api.host == NEW_VIRTUAL_ADDRESS
+    assert virtual_address.Holders().now() == ()
+    moving_cluster.assert_is_back()
+    assert_ok(run_playbook("backup", inventory=inventory))
+
+
+def test_former_inventory_is_refused(moving_cluster, inventory):
+    moving_cluster.revert_inventory()
+    run = run_playbook("site", inventory=inventory)
+    assert run.code != 0
+    assert "outdated inventory" in run.flat_output, run.last_lines
+
+
+def test_move_of_running_hosts_is_killed_and_repeated(moving_cluster, addresses, inventory):
+    moving_cluster.change_addresses(addresses)
+    options = (*FROM_MEMBERS, TAKE_OVER)
+    kill_playbook_at(
+        "restore", *options, inventory=inventory, task="Restore the data from the snapshot", line="changed"
+    )
+    assert_ok(run_playbook("restore", *options, inventory=inventory))
+    assert moving_cluster.api.host == virtual_address.ADDRESS
+    moving_cluster.assert_is_back()
