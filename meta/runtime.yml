@@ -63,6 +63,7 @@ action_groups:
     - nodes_info
     - package_locks_info
     - package_repository
+    - passphrases
     - pin
     - pki_archive
     - plan_file

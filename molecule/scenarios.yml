@@ -25,6 +25,10 @@ rotate:
   tier: long
   former_names: [team]
 
+lock_out:
+  tier: long
+  untimed: true
+
 external:
   tier: long
   setup: [upgrade]

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _archive,
     _folder_owners,
     _generations,
+    _passphrases,
     _x509,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
@@ -43,7 +44,7 @@ INCOMPLETE = (
 NOT_OPENED = (
     "{folder} has old archives that this passphrase does not open: {names}. "
     "They are kept, because they may have the only keys of a snapshot. "
-    "Delete them when you no longer keep a snapshot of their time."
+    "Run the playbook rotate_passphrases on this control node, or delete them when you no longer keep a snapshot of their time."
 )
 
 
@@ -80,11 +81,7 @@ class ActionModule(_base.LocalAction):
         return result
 
     def _save(self, path: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
-        if not _x509.HAS_LIBRARY:
-            raise _archive.ArchiveError(_x509.MISSING_LIBRARY)
-        files = _archive.read_directory(arguments["pki_directory"])
-        if not files:
-            raise _archive.ArchiveError("The directory is empty. Run site first, or correct pki_directory.")
+        files = _read_pki(arguments["pki_directory"], arguments["passphrase"])
         if os.path.lexists(path):
             if _read_archive(path, arguments["passphrase"]) == files:
                 return {"changed": False, "plan": [], "removed": []}
@@ -126,6 +123,18 @@ class ActionModule(_base.LocalAction):
         if _read_archive(path, passphrase) != files:
             os.unlink(path)
             raise _archive.ArchiveError("The new archive was damaged, so it was deleted. Check the disk.")
+
+
+def _read_pki(directory: str, passphrase: str) -> dict[str, bytes]:
+    """Return the files of pki. Fail if they cannot be saved with this passphrase."""
+    if not _x509.HAS_LIBRARY:
+        raise _archive.ArchiveError(_x509.MISSING_LIBRARY)
+    files = _archive.read_directory(directory)
+    if not files:
+        raise _archive.ArchiveError("The directory is empty. Run site first, or correct pki_directory.")
+    if _passphrases.is_retired(passphrase, files):
+        raise _archive.ArchiveError(_passphrases.ARCHIVE_RETIRED)
+    return files
 
 
 def _is_confirmed(directory: str) -> bool:

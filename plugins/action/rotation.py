@@ -34,8 +34,9 @@ END = "end"
 ARGUMENT_SPEC: dict[str, Any] = {
     "accept_downtime": {"type": "bool", "default": False},
     "allow_workspace": {"type": "bool", "default": False},
+    "everything": {"type": "bool", "default": False},
     "ignore_outdated_clients": {"type": "bool", "default": False},
-    "names": {"type": "list", "elements": "str", "choices": list(_rotation.NAMES), "required": True},
+    "names": {"type": "list", "elements": "str", "choices": list(_rotation.ALL_NAMES), "required": True},
     "key_type": {"type": "str", "choices": list(_model.KEY_TYPES), "default": _model.KEY_TYPES[0]},
     "days": {"type": "int", "default": 3650},
     "passphrase": {"type": "str", "default": "", "no_log": True},
@@ -75,17 +76,14 @@ class ActionModule(_base.LocalAction):
         rotation = _rotation.Rotation(store, settings, expired=_find_unrenewable_cas(store, observed.values()))
 
         stage = arguments["stage"]
-        # New pools get their CA later in this run.
-        has_pools = bool(topology.get("pools")) and store.exists(_model.POOLS)
-        names = [name for name in arguments["names"] if name != _model.POOLS or has_pools]
+        names = _select_existing(store, arguments["names"])
         cut_off = _rotation_repair.find_cut_off_processes(store, topology, observed) if stage == _rotation.ADD else []
         repair = _rotation_repair.plan(rotation, cut_off)
+        if arguments["everything"] and stage == _rotation.ADD:
+            _refuse_partial_rotation(store, names, begun={*rotation.select_begun(names), *repair.steps})
         self._apply_repair(repair, accept_downtime=arguments["accept_downtime"])
-        if stage == END:
-            due = rotation.select_finished(names)
-        else:
-            unrepaired = [name for name in names if name not in repair.steps]
-            due = rotation.select_due(unrepaired, stage)
+        unrepaired = [name for name in names if name not in repair.steps]
+        due = rotation.select_finished(names) if stage == END else rotation.select_due(unrepaired, stage)
 
         # The stage add takes nothing away from a host.
         names_to_check = [] if stage == _rotation.ADD else due
@@ -187,6 +185,34 @@ def _check_directory(
     _foreign_certificates.refuse(store, certificates)
     _folder_owners.check_authorities(store, task_vars, observed)
     _workspace.refuse(store.directory, task_vars, allowed=allow_workspace)
+
+
+def _select_existing(store: _authority.AuthorityStore, names: Iterable[str]) -> list[str]:
+    """Leave out the keys of pools if there are none yet. Those of deleted pools count, because a later pool uses them."""
+    absent = () if store.exists(_model.POOLS) else (_model.POOLS, _rotation.POOL_TOKENS)
+    return [name for name in names if name not in absent]
+
+
+def _refuse_partial_rotation(store: _authority.AuthorityStore, names: list[str], *, begun: set[str]) -> None:
+    """Fail unless the run begins or continues a rotation of everything."""
+    if set(names) != set(_select_existing(store, _rotation.ALL_NAMES)):
+        raise _authority.AuthorityError(
+            "Nothing was changed, because rotate_all replaces all CAs and keys. "
+            "Leave out rotate_only, or run the playbook rotate_ca or rotate_keys."
+        )
+    if not begun or begun == set(names):
+        return
+    cas = begun.intersection(_model.ALL_AUTHORITIES)
+    commands = [
+        f"{playbook} with -e rotate_only={','.join(sorted(unfinished))}"
+        for playbook, unfinished in (("rotate_ca", cas), ("rotate_keys", begun - cas))
+        if unfinished
+    ]
+    raise _authority.AuthorityError(
+        f"Nothing was changed, because the rotation of {', '.join(sorted(begun))} has not ended. "
+        "This run would only finish it, and copies of pki may already have its new keys. "
+        f"First run the playbook {', and '.join(commands)}, and keep the other options of this run."
+    )
 
 
 def _require_cross_signing(rotation: _rotation.Rotation, *, ignore_outdated_clients: bool) -> None:
@@ -317,6 +343,8 @@ def _preview_stage(
     for name in names:
         # For an expired CA, the stage add includes the stage use.
         if name in expired and stage != _rotation.DROP:
+            continue
+        if name == _rotation.POOL_TOKENS and stage == _rotation.USE:
             continue
         if rotation.find_next_stage(name) in earlier_stages:
             plan.append(f"{phrases[stage]} {name}")

@@ -170,8 +170,14 @@ class _CheckState:
         return _model.Playbook(**self.arguments["playbook"])
 
 
+def _list_other_passphrases(parsed: _reader.ParsedInventory, arguments: Mapping[str, Any]) -> list[str]:
+    """No other playbook takes a former passphrase, because whoever knows it could have written an archive."""
+    playbook = _model.Playbook(**arguments["playbook"])
+    return _ca_check.list_passphrases(parsed.settings) if playbook.changes_passphrases else []
+
+
 def _fetch_from_backup_storage(
-    parsed: _reader.ParsedInventory, *, directory: str
+    parsed: _reader.ParsedInventory, arguments: Mapping[str, Any], *, directory: str
 ) -> tuple[Remote, list[str], list[Problem]]:
     """Update the directory of the cluster, and return the field C(remote) of the topology, warnings and problems."""
     inventory = parsed.inventory
@@ -180,7 +186,9 @@ def _fetch_from_backup_storage(
     # A run without a backup storage should not pay for loading this code.
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _remote_state
 
-    return _remote_state.fetch(parsed, directory=directory)
+    return _remote_state.fetch(
+        parsed, directory=directory, other_passphrases=_list_other_passphrases(parsed, arguments)
+    )
 
 
 class ActionModule(_base.LocalAction):
@@ -214,7 +222,7 @@ class ActionModule(_base.LocalAction):
         )
         if problems:
             return refuse(problems)
-        remote, remote_warnings, problems = _fetch_from_backup_storage(parsed, directory=state_directory)
+        remote, remote_warnings, problems = _fetch_from_backup_storage(parsed, arguments, directory=state_directory)
         if problems:
             return refuse(problems)
 
@@ -450,7 +458,8 @@ def _add_cluster_records(state: _CheckState, templates: _templates.Templates) ->
     settings = state.parsed.settings
     directory = state.state_directory
     state.checksums = _inventory_records.read_checksums(_state_directory.find_checksum_file(settings, folder=directory))
-    state.store = _ca_check.find_ca_store(settings, folder=directory)
+    other_passphrases = _list_other_passphrases(state.parsed, state.arguments)
+    state.store = _ca_check.find_ca_store(settings, folder=directory, other_passphrases=other_passphrases)
     inventory = dataclasses.replace(
         state.inventory,
         image_digests=_pins.select_image_digests(state.checksums),
@@ -481,7 +490,7 @@ def _check_inventory(state: _CheckState) -> None:
     inventory = state.inventory
     settings = state.parsed.settings
     state.problems += _state_directory.check_pki_directory(settings, folder=state.state_directory)
-    state.problems += _ca_check.find_problems(settings, folder=state.state_directory)
+    state.problems += _ca_check.find_problems(state.store)
     state.problems += _topology.find_problems(inventory)
     state.problems += _flag_checks.find_problems(inventory)
     state.problems += _cloud_names.find_problems(inventory)

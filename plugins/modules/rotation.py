@@ -47,6 +47,11 @@ options:
       - Validity of a new authority in days.
     type: int
     default: 3650
+  everything:
+    description:
+      - With O(stage=add), fail if O(names) lacks a CA or key, or if the rotation of only some of them has begun.
+    type: bool
+    default: false
   ignore_outdated_clients:
     description:
       - With O(stage=use), use the new Kubernetes CA even if the old one has not signed it. API servers then reject clients that know only the old one.
@@ -63,9 +68,10 @@ options:
     description:
       - What is rotated. V(kubernetes), V(etcd) and V(front_proxy) are authorities. V(service_account) is the key that signs service account
         tokens. V(encryption) is the key that encrypts Secrets in etcd.
+      - V(pools) is the authority of pools, and V(pool_tokens) the key from which their tokens are derived. The tokens change in the stage V(drop).
     type: list
     elements: str
-    choices: [kubernetes, etcd, front_proxy, service_account, encryption]
+    choices: [kubernetes, etcd, front_proxy, pools, service_account, encryption, pool_tokens]
     required: true
   passphrase:
     description:

@@ -96,6 +96,10 @@ options:
         description: Whether it replaces the etcd data, so that it does not matter which data the members have.
         type: bool
         default: false
+      changes_passphrases:
+        description: Internal. Whether C(rotate_former_passphrases) also open the keys and the archives.
+        type: bool
+        default: false
   provisional:
     description:
       - Whether the run reads the cluster records next. It then computes the topology again if O(needs_addresses) is not met.

@@ -22,9 +22,9 @@ from tests.simulation import keys, view
 from tests.simulation.steps import HOST_VERBS, Setup, Step
 from tests.simulation.view import Outcome, View
 
-CONVERGING = ("site", "upgrade", "restore", "rotate_ca", "rotate_keys", "remove")
+CONVERGING = ("site", "upgrade", "restore", "rotate_ca", "rotate_keys", "rotate_all", "remove")
 """After these playbooks, the hosts of the run are as the inventory says."""
-CHANGING_KEYS = ("restore", "rotate_ca", "rotate_keys")
+CHANGING_KEYS = ("restore", "rotate_ca", "rotate_keys", "rotate_all")
 PRUNING = ("site", "upgrade")
 """The others warn of add-ons that differ from the inventory, and leave them to these."""
 REMOTE = "the remote"

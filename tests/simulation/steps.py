@@ -23,6 +23,8 @@ Only the state machine takes these:
 
     storage: stop, start             the backup storage is down, or up again
     storage: copy_archive            its first archive is copied to the next number
+    NAME: set passphrase=N           the passphrase of the archives, which begins as 1
+    NAME: rotate_passphrases         with all lower numbers as the former passphrases
     NAME: PLAYBOOK killed=write:N    the run is killed after its N-th write of a local file, a stored file or the records
 """
 
@@ -89,6 +91,8 @@ class Step:
     @property
     def needs_machine(self) -> bool:
         """Whether only the state machine can take this step."""
+        if self.verb == "rotate_passphrases" or self.value("passphrase"):
+            return True
         return self.subject == STORAGE or self.value("killed").startswith(f"{WRITE}:")
 
     def value(self, name: str) -> str:

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import functools
 import json
@@ -150,24 +149,13 @@ def _read_keys(source: KeySource, search: KeySearch, *, passphrases: Sequence[st
         if name not in files:
             continue
         try:
-            entries = json.loads(_decrypt_file(files[name], passphrases))
+            entries = json.loads(_vault.decrypt_with_any(files[name], passphrases))
             keys += [_encryption.EncryptionKey.from_entry(entry) for entry in entries]
         except _vault.VaultError as error:
             search.problems.append(f"{name} in {source.name} cannot be read: {error}.")
         except (ValueError, KeyError, TypeError):
             search.problems.append(f"{name} in {source.name} is not a list of keys.")
     return keys
-
-
-def _decrypt_file(content: bytes, passphrases: Sequence[str]) -> bytes:
-    """Try each passphrase. If none fits, raise the error of the last one."""
-    candidates = [passphrase for passphrase in passphrases if passphrase]
-    if not candidates:
-        candidates = [""]
-    for passphrase in candidates[:-1]:
-        with contextlib.suppress(_vault.VaultError):
-            return _vault.decrypt(content, passphrase)
-    return _vault.decrypt(content, candidates[-1])
 
 
 def _read_directory(directory: str) -> PkiFiles:

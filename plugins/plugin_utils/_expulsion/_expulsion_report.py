@@ -114,7 +114,7 @@ def build_report(
         )
     if _has_etcd_access(kinds):
         lines.append(
-            "Run the playbooks rotate_ca and rotate_keys. "
+            "Run the playbook rotate_all. "
             "Until then, an attacker who has the CAs and keys controls the cluster: see "
             "docs/security.md#a-master-or-an-etcd-node-is-compromised."
         )

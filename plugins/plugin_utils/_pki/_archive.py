@@ -74,17 +74,12 @@ def create_archive(files: Mapping[str, bytes], passphrase: str) -> bytes:
     return _vault.encrypt(pack(files), passphrase)
 
 
-def decrypt(content: bytes, passphrase: str) -> bytes:
-    """Decrypt an archive without unpacking it."""
-    try:
-        return _vault.decrypt(content, passphrase)
-    except _vault.VaultError as error:
-        raise ArchiveError(str(error)) from None
-
-
 def open_archive(content: bytes, passphrase: str) -> dict[str, bytes]:
     """Decrypt an archive and return its files."""
-    return unpack(decrypt(content, passphrase))
+    try:
+        return unpack(_vault.decrypt(content, passphrase))
+    except _vault.VaultError as error:
+        raise ArchiveError(str(error)) from None
 
 
 def select_expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:

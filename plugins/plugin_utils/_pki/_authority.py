@@ -46,6 +46,26 @@ FORMER_ENCRYPTION_KEYS = "encryption/former.json"
 PROGRESS_FILE = "rotation.json"
 TOKEN_KEY = "pools/token.key"
 """The tokens of pools are derived from it."""
+NEXT_TOKEN_KEY = "pools/next-token.key"
+TOKEN_KEY_HISTORY = "pools/token-keys.txt"
+"""The digests of all token keys, one on each line and the oldest first. The first rotation creates it."""
+RETIRED_PASSPHRASES = "retired-passphrases.txt"
+"""A salted hash of each passphrase that was replaced, one on each line and the oldest first."""
+
+ENCRYPTION_FILES = (FORMER_ENCRYPTION_KEYS, ENCRYPTION_KEYS)
+SECRET_FILES = (
+    SIGNING_KEY,
+    NEXT_SIGNING_KEY,
+    FORMER_SIGNING_KEY,
+    *(f"{authority}/{name}" for authority in _model.ALL_AUTHORITIES for name in (KEY, NEXT_KEY, FORMER_KEY)),
+    TOKEN_KEY,
+    NEXT_TOKEN_KEY,
+    *ENCRYPTION_FILES,
+)
+"""The files that pki_passphrase encrypts, in the order in which they get a new one.
+
+Each run opens the first and the last. So no playbook takes an interrupted change for a finished one.
+"""
 
 
 class AuthorityError(Exception):
@@ -70,11 +90,12 @@ class AuthorityStore:
     """Read access to the CAs and keys in a directory of the control node.
 
     C(authority) is the name of a CA, such as etcd. C(name) is the path of a file within the directory.
+    C(other_passphrases) also open files while the passphrase is being changed.
     """
 
-    def __init__(self, directory: str, passphrase: str = "") -> None:
+    def __init__(self, directory: str, passphrase: str = "", *, other_passphrases: Sequence[str] = ()) -> None:
         self.directory = os.path.abspath(os.path.expanduser(directory))
-        self._passphrase = passphrase
+        self._passphrases = [*other_passphrases, passphrase]
         self._certificate_cache: dict[str, list[x509.Certificate]] = {}
         self._signer_cache: dict[str, tuple[x509.Certificate, _x509.PrivateKey]] = {}
 
@@ -106,7 +127,7 @@ class AuthorityStore:
         if content is None:
             return None
         try:
-            return _x509.read_private_key(content, self._passphrase)
+            return _x509.read_private_key_with_any(content, self._passphrases)
         except _x509.X509Error as error:
             raise AuthorityError(f"The key {self.path(name)} cannot be used: {error}.") from None
 
@@ -372,7 +393,7 @@ class AuthorityStore:
         if content is None:
             raise AuthorityError(f"There is no {path}. Correct pki_directory, or run site for a new cluster.")
         try:
-            keys = json.loads(_vault.decrypt(content, self._passphrase))
+            keys = json.loads(_vault.decrypt_with_any(content, self._passphrases))
             return [
                 {"name": str(key["name"]), "secret": str(key["secret"]), "created": float(key.get("created", 0))}
                 for key in keys

@@ -34,6 +34,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 LOCK = ".lock"
 SECRETS = (_authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS)
 EXPIRY_WARNING_DAYS = 90
+_CERTIFICATE_FILES = (_authority.CERTIFICATE, _authority.TRUSTED, _authority.FORMER, _authority.NEXT_CERTIFICATE)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -56,7 +57,7 @@ class AuthorityStep:
     """One file to create or correct."""
 
     description: str
-    do: Callable[[], None]
+    do: Callable[[], object]
 
 
 class AuthorityMaker:
@@ -203,16 +204,14 @@ class AuthorityMaker:
         return steps
 
     def _list_files(self) -> list[str]:
-        names = []
+        names = [*_authority.SECRET_FILES, _authority.SIGNING_TRUSTED]
         for authority in _model.ALL_AUTHORITIES:
-            names += [f"{authority}/{name}" for name in _AUTHORITY_FILES]
-        names += [*SECRETS, _authority.SIGNING_TRUSTED, _authority.NEXT_SIGNING_KEY, _authority.FORMER_SIGNING_KEY]
-        names += [_authority.FORMER_ENCRYPTION_KEYS, _authority.TOKEN_KEY]
+            names += [f"{authority}/{name}" for name in _CERTIFICATE_FILES]
         return [name for name in names if self._exists(name)]
 
     def _needs_encryption(self, name: str) -> bool:
         content = self._store.read(name) or b""
-        if name in _ENCRYPTION_FILES:
+        if name in _authority.ENCRYPTION_FILES:
             return not _vault.is_encrypted(content)
         return name.endswith(".key") and not (_x509.is_encrypted(content) and _key_encryption.is_strong(content))
 
@@ -241,6 +240,13 @@ class AuthorityMaker:
         """Create a key of the configured type."""
         key = _x509.make_key(self._settings.key_type)
         self.write(name, _x509.dump_private_key(key, self._settings.passphrase))
+
+    def make_next_token_key(self, history: Sequence[str]) -> None:
+        """List the key after the digests of the earlier ones, and then write it. So no key is ever unlisted."""
+        key = _x509.make_key(self._settings.key_type)
+        digests = [*history, _x509.hash_public_key(key.public_key())]
+        self.write(_authority.TOKEN_KEY_HISTORY, "".join(f"{digest}\n" for digest in digests).encode())
+        self.write(_authority.NEXT_TOKEN_KEY, _x509.dump_private_key(key, self._settings.passphrase))
 
     def make_authority(
         self, authority: str, *, key_name: str = _authority.KEY, certificate_name: str = _authority.CERTIFICATE
@@ -287,7 +293,7 @@ class AuthorityMaker:
 
     def _encrypt(self, name: str) -> None:
         content = self._store.read(name) or b""
-        if name in _ENCRYPTION_FILES:
+        if name in _authority.ENCRYPTION_FILES:
             self.write(name, _vault.encrypt(content, self._settings.passphrase))
             return
         key = self._store.read_key(name)
@@ -313,18 +319,6 @@ def create_encryption_key(others: Iterable[Mapping[str, Any]] = ()) -> dict[str,
         created = max(created, key["created"] + 1)
     secret = base64.b64encode(secrets.token_bytes(32)).decode()
     return {"name": f"key-{secrets.token_hex(4)}", "secret": secret, "created": round(created, 3)}
-
-
-_ENCRYPTION_FILES = (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS)
-_AUTHORITY_FILES = (
-    _authority.CERTIFICATE,
-    _authority.KEY,
-    _authority.TRUSTED,
-    _authority.FORMER,
-    _authority.NEXT_CERTIFICATE,
-    _authority.NEXT_KEY,
-    _authority.FORMER_KEY,
-)
 
 
 def refuse_lost_secrets(

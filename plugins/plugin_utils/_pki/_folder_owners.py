@@ -69,7 +69,7 @@ def check_authorities(
         return [
             f"The CAs in {store.directory} were last used by {last_owner}. "
             "If that cluster still runs, each of the two accepts the certificates of the other. Then give this one "
-            "its own copy of the directory, and run the playbooks rotate_ca and rotate_keys for it."
+            "its own copy of the directory, and run the playbook rotate_all for it."
         ]
     raise _authority.AuthorityError(
         f"Nothing was changed. The CAs in {store.directory} belong to {last_owner}, but this run is for {cluster}. "

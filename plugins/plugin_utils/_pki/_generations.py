@@ -30,6 +30,8 @@ Files = Mapping[str, bytes]
 ADDED, USED, DROPPED = range(3)
 """The last stage of its rotation that the newest generation has passed."""
 
+PASSPHRASE = "passphrase"
+
 _ERRORS = (_vault.VaultError, _x509.X509Error, AttributeError, LookupError, TypeError, ValueError)
 
 
@@ -47,7 +49,7 @@ class PkiGenerations:
     """The CAs and keys in one copy of pki_directory.
 
     Attributes:
-        generations: by the name that a rotation gives the CA or key.
+        generations: by the name that a rotation gives the CA or key. The passphrases have generations too.
         parts: the files without which a cluster cannot be repaired. A program that signs counts as the key of its CA.
     """
 
@@ -68,6 +70,11 @@ def read_generations(files: Files, passphrase: str) -> PkiGenerations:
     readers = {name: functools.partial(_read_ca_generation, files, name) for name in _model.ALL_AUTHORITIES}
     readers[_rotation.SERVICE_ACCOUNT] = functools.partial(_read_signing_key_generation, files, passphrase)
     readers[_rotation.ENCRYPTION] = functools.partial(_read_encryption_generation, files, passphrase)
+    if _authority.TOKEN_KEY in files:
+        stage = ADDED if _authority.NEXT_TOKEN_KEY in files else DROPPED
+        readers[_rotation.POOL_TOKENS] = functools.partial(_read_history, files, _authority.TOKEN_KEY_HISTORY, stage)
+    if _authority.SIGNING_KEY in files:
+        readers[PASSPHRASE] = functools.partial(_read_history, files, _authority.RETIRED_PASSPHRASES, DROPPED)
     generations = {}
     for name, read in readers.items():
         with contextlib.suppress(*_ERRORS):
@@ -152,6 +159,15 @@ def _read_ca_generation(files: Files, authority: str) -> Generation:
     trusts_former = any(fingerprint in former and fingerprint != signing for fingerprint in trusted)
     stage = USED if trusts_former else DROPPED
     return Generation(signing, frozenset([signing, *former]), stage)
+
+
+def _read_history(files: Files, name: str, stage: int) -> Generation:
+    """Read a file to which each rotation appends lines. Its name stands for the generation before the first rotation.
+
+    This needs no passphrase, so it also works for a copy that still has a former one.
+    """
+    ids = [_hash_text(line) for line in (name, *files.get(name, b"").decode().split())]
+    return Generation(ids[-1], frozenset(ids), stage)
 
 
 def _read_signing_key_generation(files: Files, passphrase: str) -> Generation:

@@ -15,6 +15,7 @@ from typing import TypedDict
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import is_label
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
 
@@ -62,6 +63,15 @@ def read_token_key_digest(store: _authority.AuthorityStore) -> str:
     """Return the digest of the key that tokens are derived from, or an empty string."""
     key = store.read_key(_authority.TOKEN_KEY)
     return _x509.hash_public_key(key.public_key()) if key else ""
+
+
+def list_token_key_digests(store: _authority.AuthorityStore) -> list[str]:
+    """Return the digests of the former token keys, the current one and the next one, in this order."""
+    digests = _local.decode_text(store.read(_authority.TOKEN_KEY_HISTORY) or b"").split()
+    current = read_token_key_digest(store)
+    if current and current not in digests:
+        digests.append(current)
+    return digests
 
 
 def render_record(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) -> str:

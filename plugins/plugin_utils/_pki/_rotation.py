@@ -13,6 +13,9 @@ lists what is being rotated until all hosts have applied the last stage. So no o
 
 If a CA has expired, hosts trust nothing that it signed. There is no old state that works and has to be kept, so C(add)
 also uses the new one.
+
+A pool has only one token at a time. So the token key has no stage C(use), and C(drop) switches to the new one. By then
+no old CA or key of the same rotation can read the new tokens.
 """
 
 from __future__ import annotations
@@ -26,7 +29,12 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _pool_secrets,
+    _x509,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority import (
     CERTIFICATE,
     FORMER,
@@ -37,9 +45,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority
     NEXT_CERTIFICATE,
     NEXT_KEY,
     NEXT_SIGNING_KEY,
+    NEXT_TOKEN_KEY,
     PROGRESS_FILE,
     SIGNING_KEY,
     SIGNING_TRUSTED,
+    TOKEN_KEY,
     TRUSTED,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority_apply import AuthorityStep
@@ -53,7 +63,10 @@ DROP = "drop"
 STAGES = (ADD, USE, DROP)
 SERVICE_ACCOUNT = "service_account"
 ENCRYPTION = "encryption"
+POOL_TOKENS = "pool_tokens"
 NAMES = (*_model.ALL_AUTHORITIES, SERVICE_ACCOUNT, ENCRYPTION)
+"""The CAs and keys that hosts have, and that pass all three stages."""
+ALL_NAMES = (*NAMES, POOL_TOKENS)
 
 PEM_END = "-----END PUBLIC KEY-----\n"
 
@@ -89,6 +102,8 @@ class Rotation:
             return self._find_signing_key_stage()
         if name == ENCRYPTION:
             return self._find_encryption_stage()
+        if name == POOL_TOKENS:
+            return DROP if self._store.read(NEXT_TOKEN_KEY) else ADD
         return self._find_ca_stage(name)
 
     def has_expired(self, name: str) -> bool:
@@ -110,6 +125,8 @@ class Rotation:
         if name == ENCRYPTION:
             change_keys = partial(self._change_encryption_keys, stage)
             return [self._build_step(f"{stage} a key in", _authority.ENCRYPTION_KEYS, change_keys)]
+        if name == POOL_TOKENS:
+            return [self._plan_token_key(stage)]
         ca_planners = {ADD: self._plan_add_ca, USE: self._plan_use_ca, DROP: self._plan_drop_ca}
         return ca_planners[stage](name)
 
@@ -152,6 +169,10 @@ class Rotation:
         if finished:
             remaining = {name: stage for name, stage in self._read_progress().items() if name not in finished}
             self._write_progress(remaining)
+
+    def select_begun(self, names: Collection[str]) -> list[str]:
+        """Return the CAs and keys whose rotation has begun, and has not ended."""
+        return [name for name in names if name in self._read_progress() or self.find_next_stage(name) != ADD]
 
     def select_finished(self, names: Collection[str]) -> list[str]:
         """Return the CAs and keys that have had their last stage, but are still listed as being rotated."""
@@ -438,6 +459,20 @@ class Rotation:
         dropped_keys = [key for key in keys[1:] if key not in former_keys]
         self._maker.write_encryption_keys(former_keys + dropped_keys, FORMER_ENCRYPTION_KEYS)
         self._maker.write_encryption_keys(keys[:1])
+
+    # --- the key from which the tokens of pools are derived
+
+    def _plan_token_key(self, stage: str) -> AuthorityStep:
+        if stage == ADD:
+            history = _pool_secrets.list_token_key_digests(self._store)
+            return self._build_step("make", NEXT_TOKEN_KEY, partial(self._maker.make_next_token_key, history))
+        # A damaged key must not replace the one that works.
+        self._store.read_key(NEXT_TOKEN_KEY)
+        return self._build_step("replace", TOKEN_KEY, self._replace_token_key)
+
+    def _replace_token_key(self) -> None:
+        self._maker.write(TOKEN_KEY, self._store.read(NEXT_TOKEN_KEY) or b"")
+        _local.remove(self._store.path(NEXT_TOKEN_KEY))
 
     # --- files
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import string
+from collections.abc import Sequence
 
 from ansible.errors import AnsibleError
 
@@ -50,6 +51,15 @@ def decrypt(content: bytes, passphrase: str) -> bytes:
         with contextlib.suppress(AnsibleError):
             return bytes(_ansible.create_vault(spelling).decrypt(content))
     raise VaultError("the passphrase is wrong, or the file is damaged")
+
+
+def decrypt_with_any(content: bytes, passphrases: Sequence[str]) -> bytes:
+    """Try each passphrase. If none fits, raise the error of the last one."""
+    candidates = [passphrase for passphrase in passphrases if passphrase] or [""]
+    for passphrase in candidates[:-1]:
+        with contextlib.suppress(VaultError):
+            return decrypt(content, passphrase)
+    return decrypt(content, candidates[-1])
 
 
 def is_encrypted(content: bytes) -> bool:

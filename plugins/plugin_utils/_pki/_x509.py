@@ -125,12 +125,22 @@ def read_private_key(pem: bytes, passphrase: str = "") -> PrivateKey:
             key = serialization.load_pem_private_key(pem, spelling.encode() or None)
             break
         except (ValueError, TypeError, UnsupportedAlgorithm) as error:
-            cause = "the passphrase is wrong, or the key is damaged" if spelling else f"it is no private key ({error})"
+            cause = (
+                "the passphrase is wrong, or the key is damaged" if spelling else f"it is not a private key ({error})"
+            )
     else:
         raise X509Error(cause)
     if not isinstance(key, (ec.EllipticCurvePrivateKey, rsa.RSAPrivateKey, ed25519.Ed25519PrivateKey)):
         raise X509Error(f"it is a {type(key).__name__}; only RSA, ECDSA and Ed25519 are supported")
     return key
+
+
+def read_private_key_with_any(pem: bytes, passphrases: Sequence[str]) -> PrivateKey:
+    """Try each passphrase. If none fits, raise the error of the last one."""
+    for passphrase in passphrases[:-1]:
+        with contextlib.suppress(X509Error):
+            return read_private_key(pem, passphrase)
+    return read_private_key(pem, passphrases[-1])
 
 
 def dump_public_key(key: PublicKey) -> str:

@@ -102,11 +102,12 @@ class BackupStorage:
             expected = _files.hash_file(str(path)).encode()
             if not output or output[0] != expected:
                 raise StorageError(f"{self.path} has returned other bytes for {name} than it was sent.")
-            self._run("moveto", partial, self._locate(name))
         except StorageError:
             with contextlib.suppress(StorageError):
                 self._run("deletefile", partial)
             raise
+        # A file of this name may have the same size. rclone deletes it first, so the partial one stays after a failure.
+        self._run("moveto", "--ignore-times", partial, self._locate(name))
 
     def write(self, name: str, content: bytes) -> None:
         with tempfile.NamedTemporaryFile() as file:

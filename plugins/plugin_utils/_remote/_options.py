@@ -183,7 +183,7 @@ def _check_written_options(
     settings: Mapping[str, str], backend: Backend, *, path: str, given: Collection[str]
 ) -> Iterator[Problem]:
     for name in _list_unknown_options(settings, backend):
-        what = f"{show_name(name)} is no option of the type {backend.name}"
+        what = f"{show_name(name)} is not an option of the type {backend.name}"
         if name in PATH_SYNONYMS and settings[name].strip("/") not in path:
             yield Problem(place=SETTINGS, what=what, remedy=f"Make it part of {PATH}, such as BUCKET/production")
             continue
@@ -214,7 +214,7 @@ def _check_required_options(
 def find_warnings(
     settings: Mapping[str, str], *, backends: Sequence[Backend], environment: Collection[str]
 ) -> Iterator[str]:
-    """Warn of doubtful settings. An unknown option is no error, as another control node may have a newer rclone."""
+    """Warn of doubtful settings. An unknown option is not an error, as another control node may have a newer rclone."""
     backend = find_backend(settings, backends)
     if backend is None:
         return

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -53,7 +53,7 @@ def build_state(topology: Topology, arguments: Mapping[str, Any]) -> _state.Stat
     )
 
 
-def fetch(read: _reader.ParsedInventory, *, directory: str) -> FetchResult:
+def fetch(read: _reader.ParsedInventory, *, directory: str, other_passphrases: Sequence[str] = ()) -> FetchResult:
     """Update the directory of a cluster. Do nothing without a backup storage, or with invalid variables."""
     inventory = read.inventory
     path = inventory.get_setting("cluster_remote")
@@ -77,6 +77,7 @@ def fetch(read: _reader.ParsedInventory, *, directory: str) -> FetchResult:
         take_over=inventory.get_setting("cluster_remote_take_over"),
         pki_passphrase=pki_passphrase,
         older_keys=inventory.get_variable(masters[0], "restore_older_keys", default=False),
+        other_passphrases=other_passphrases,
     )
     # A master that leaves still shows whose storage this is. What the run sends names only those that stay.
     next_owner = _describe_owner(inventory, inventory.masters or masters)

@@ -16,14 +16,14 @@ import json
 import os
 import re
 import secrets
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _passphrases, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files as _records
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state_plan
@@ -104,6 +104,7 @@ class State:
         take_over: Whether the storage may have another owner, or may have lost archives.
         pki_passphrase: The passphrase of the keys in pki.
         older_keys: Whether pki may be older than the storage on purpose.
+        other_passphrases: Those that also open archives while the passphrase is being changed.
     """
 
     directory: Path
@@ -114,6 +115,7 @@ class State:
     take_over: bool = False
     pki_passphrase: str = dataclasses.field(default="", repr=False)
     older_keys: bool = False
+    other_passphrases: Sequence[str] = dataclasses.field(default=(), repr=False)
 
     def is_known(self) -> bool:
         """Return whether this directory has CAs, and has been compared with this storage before."""
@@ -168,6 +170,7 @@ class State:
 
             name = f"{ARCHIVE_DIRECTORY}/{number:06}-{format_timestamp()}-{secrets.token_hex(2)}.vault"
             files = self._read_local_files()
+            self._refuse_retired_passphrase(files)
             returns = history.returns + 1 if self.is_older() else history.returns
             seal = Seal(name, returns, seen=tuple(sorted(history.seen)))
             metadata = {
@@ -188,6 +191,10 @@ class State:
             )
             self._write_base(base)
             return name
+
+    def _refuse_retired_passphrase(self, files: Files) -> None:
+        if _passphrases.is_retired(self.passphrase, _state_plan.extract_pki(files)):
+            raise StorageError(_passphrases.ARCHIVE_RETIRED)
 
     def _choose_next_number(self, names: list[str]) -> int:
         newest = _find_newest_archive(names)
@@ -304,7 +311,7 @@ class State:
 
         if decision == "conflict":
             raise StorageError(
-                f"{self.pki} differs from the CAs and keys in {self.storage.path}, and is no copy that this run could "
+                f"{self.pki} differs from the CAs and keys in {self.storage.path}, and is not a copy that this run could "
                 f"update. Move {self.pki} to a safe place, and run again to use those of the backup storage."
             )
         if decision == "keep":
@@ -341,11 +348,13 @@ class State:
             # Only the passphrase proves that the team has written it.
             if not _vault.is_encrypted(content):
                 raise _archive.ArchiveError("it is not encrypted")
-            files = _archive.unpack(_archive.decrypt(content, self.passphrase), below="")
-        except _archive.ArchiveError as error:
+            packed = _vault.decrypt_with_any(content, [self.passphrase, *self.other_passphrases])
+            files = _archive.unpack(packed, below="")
+        except (_archive.ArchiveError, _vault.VaultError) as error:
             raise StorageError(
                 f"{name} in {self.storage.path} cannot be opened: {str(error).rstrip('.')}. "
-                "Check pki_archive_passphrase."
+                "Check pki_archive_passphrase. If a colleague has changed it, update your inventory. "
+                "To change it yourself, run the playbook rotate_passphrases with rotate_former_passphrases."
             ) from None
         for path in files:
             if os.path.isabs(path) or ".." in path.split("/"):
@@ -384,6 +393,7 @@ class State:
 
     def _keep_copy(self, files: Files) -> Path:
         """Save pki before it is replaced. The copy is encrypted, as pki may be on a safer disk than the records."""
+        self._refuse_retired_passphrase(files)
         directory = self.directory / REPLACED_DIRECTORY
         _local.make_private_directory(str(directory))
         _local.write_private(str(directory / ".gitignore"), b"*\n")

@@ -32,6 +32,7 @@ class Playbook:
     upgrades: bool = False  # whether packages that the inventory does not name get newer defaults
     keeps_etcd: bool = False  # whether the members of etcd stay as they are
     replaces_etcd: bool = False  # whether it replaces their data
+    changes_passphrases: bool = False  # whether rotate_former_passphrases also open keys and archives
 
 
 @dataclasses.dataclass(frozen=True)

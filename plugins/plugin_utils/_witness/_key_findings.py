@@ -82,7 +82,8 @@ def find_differences(pki: PkiSummary, report: HostReport) -> Iterator[Difference
     yield from _compare_cas(pki, report)
     yield from _compare_signing_key(pki, report)
     yield from _compare_encryption_key(pki, report)
-    yield from _compare_pool_keys(pki, report)
+    yield from _compare_pool_ca(pki, report)
+    yield from _compare_token_key(pki, report)
     yield from _compare_rotations(pki, report)
 
 
@@ -128,14 +129,25 @@ def _compare_encryption_key(pki: PkiSummary, report: HostReport) -> Iterator[Dif
         yield Difference(Kind.NEWER_KEYS, "a former key encrypts Secrets")
 
 
-def _compare_pool_keys(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
+def _compare_pool_ca(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
     if not report.pools:
         return
-    if not _has_pool_ca(pki, trusted=report.pools["trusted"]) or pki.token_key != report.pools["token_key"]:
+    if not _has_pool_ca(pki, trusted=report.pools["trusted"]):
         yield Difference(Kind.OTHER_POOL_KEYS, POOLS)
     # A rotation keeps the CA that signs at the top of the bundle.
     elif report.pools["trusted"] and _skips_stage(pki, report, POOLS, in_use=report.pools["trusted"][0]):
         yield Difference(Kind.NEWER_KEYS, f"a former CA {POOLS} signs certificates")
+
+
+def _compare_token_key(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
+    if not report.pools or report.pools["token_key"] == pki.token_key:
+        return
+    newest_first = pki.generations.get(_rotation.POOL_TOKENS, ())
+    former_keys = newest_first[newest_first.index(pki.token_key) + 1 :] if newest_first else ()
+    if report.pools["token_key"] not in former_keys:
+        yield Difference(Kind.OTHER_POOL_KEYS, POOLS)
+    elif _rotation.POOL_TOKENS not in pki.stages:
+        yield Difference(Kind.NEWER_KEYS, "the tokens of pools come from a former key")
 
 
 def _skips_stage(pki: PkiSummary, report: HostReport, name: str, *, in_use: str) -> bool:

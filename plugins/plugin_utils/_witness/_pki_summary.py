@@ -84,6 +84,9 @@ def summarize(store: _authority.AuthorityStore) -> PkiSummary:
             if outgoing[name]:
                 unfinished.setdefault(name, stage)
 
+    if token_key:
+        generations[_rotation.POOL_TOKENS] = _pool_secrets.list_token_key_digests(store)[::-1]
+
     stages = {}
     for name, stage in unfinished.items():
         ids = generations.get(name)

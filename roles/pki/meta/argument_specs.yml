@@ -212,7 +212,7 @@ argument_specs:
       pki_archive_passphrase:
         description:
           - Passphrase of the archives. By default O(pki_passphrase). Store it separately from the archives.
-          - An empty value is refused by C(backup), C(rotate_ca) and C(rotate_keys). Empty for none in other playbooks.
+          - An empty value is refused by C(backup) and by the playbooks that rotate. Empty for none in other playbooks.
         type: str
         no_log: true
         default: '{{ pki_passphrase }}'

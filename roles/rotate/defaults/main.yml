@@ -1,5 +1,6 @@
 ---
 # What to rotate: some of kubernetes, etcd, front_proxy and pools (rotate_ca), or service_account and encryption (rotate_keys). By default all.
+# rotate_keys replaces pool_tokens only if it is named here.
 rotate_only: []
 
 # Last stage of this run: add, use or drop. Run the playbook again to continue.
@@ -17,6 +18,12 @@ rotate_ignore_kubeadm_files: false
 # Whether etcd and all API servers may restart together, if they still run with a CA that a rotation has dropped.
 rotate_accept_downtime: false
 
+# The passphrases that the playbook rotate_passphrases replaces by those of the inventory.
+rotate_former_passphrases: []
+
 # PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 rotate_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 rotate_pki_passphrase: "{{ pki_passphrase | default('') }}"
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__rotate_everything: false  # whether the run has to replace all CAs and keys

@@ -16,6 +16,7 @@ argument_specs:
           - What to rotate, as a list or separated by commas. Set it for one run only, as an extra variable.
           - For C(rotate_ca) C(kubernetes), C(etcd), C(front_proxy) and C(pools). For C(rotate_keys) C(service_account) and C(encryption).
           - By default all of them.
+          - C(rotate_keys) also takes C(pool_tokens), the key of the pool tokens. Each pool then needs new user data.
           - An empty value is refused.
         type: raw
         default: []
@@ -53,6 +54,14 @@ argument_specs:
           - This is needed only if the key of the former etcd CA is not in the PKI directory.
         type: bool
         default: false
+      rotate_former_passphrases:
+        description:
+          - The former values of C(pki_passphrase) and C(pki_archive_passphrase), for the playbook C(rotate_passphrases). No other playbook uses them.
+          - They are retired, so no archive is written with them again.
+        type: list
+        elements: str
+        default: []
+        no_log: true
       rotate_pki_directory:
         description:
           - PKI directory on the control node.

@@ -6,6 +6,13 @@
     pki_directory: "{{ rotate_pki_directory }}"
     passphrase: "{{ rotate_pki_passphrase }}"
     allow_workspace: "{{ pki_allow_workspace | default(false) }}"
+  register: __rotate_end
+
+- name: Note that the pools need new user data
+  quorate.kubernetes.summary:
+    next: ["run the playbook user_data, and give its files to your cloud. Until then, no new machine can join a pool."]
+    state: noted
+  when: "'pool_tokens' in __rotate_end.ended and cluster_topology.pools | length > 0"
 
 - name: Note what is left to do
   quorate.kubernetes.summary:

@@ -7,6 +7,7 @@
     pki_directory: "{{ rotate_pki_directory }}"
     passphrase: "{{ rotate_pki_passphrase }}"
     allow_workspace: "{{ pki_allow_workspace | default(false) }}"
+    everything: "{{ __rotate_everything }}"
   # It only reads: the next tasks stop programs before the CAs change.
   check_mode: true
   changed_when: false

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import shutil
+
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _vault
 from tests.bench.played.cluster import Cluster
 
 PASSPHRASE = "only a test of passphrases"
@@ -42,3 +44,30 @@ def test_backup_saves_both_parts_or_fails(tmp_path):
         True,
         archives,
     ), run.output
+
+
+@pytest.mark.long
+def test_passphrase_changes_from_an_empty_directory(tmp_path):
+    (store := tmp_path / "store").mkdir()
+    cluster = Cluster(tmp_path / "played", masters=1)
+    cluster.add_workers(1)
+    cluster.variables.update(cluster_remote=str(store), pki_passphrase=PASSPHRASE)
+    cluster.playbook("site").ok()
+    before = _archive.read_directory(str(store))
+    shutil.rmtree(cluster.inventory)
+    cluster.inventory.mkdir()
+
+    new = "another test of passphrases"
+    cluster.variables.update(pki_passphrase=new, rotate_former_passphrases=[PASSPHRASE])
+    run = cluster.playbook("backup")
+    assert (run.code, "rotate_passphrases" in run.output) == (2, True), run.output
+    cluster.playbook("rotate_passphrases", "--check", "--diff").ok()
+    assert _archive.read_directory(str(store)) == before
+
+    output = cluster.playbook("rotate_passphrases", "-vvv").ok().output
+    assert (PASSPHRASE in output, new in output) == (False, False)
+    after = _archive.read_directory(str(store))
+    assert after.keys() > before.keys()
+    for content in after.values():
+        files = _archive.unpack(_vault.decrypt(content, new), below="")
+        assert b"secret" in _vault.decrypt(files["pki/encryption/keys.json"], new)

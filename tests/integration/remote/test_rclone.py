@@ -64,7 +64,7 @@ def assert_works(remote):
         (
             "b/p",
             {**without(S3, "access_key_id"), "access_key": "a"},
-            "access_key is no option.*Rename it to access_key_id",
+            "access_key is not an option.*Rename it to access_key_id",
         ),
         ("b/p", {**without(S3, "secret_access_key"), "secretKey": PASSWORD}, "Rename it to secret_access_key"),
         (

@@ -141,6 +141,9 @@ class Machine:
         elif step.verb == "add" and argument.startswith("w"):
             self.cluster.hosts.setdefault(argument, model.Host(argument))
             checkout.inventory = dataclasses.replace(inventory, workers=tuple(sorted({*inventory.workers, argument})))
+        elif step.verb == "set" and step.value("passphrase"):
+            passphrase = model.format_passphrase(int(step.value("passphrase")))
+            checkout.inventory = dataclasses.replace(inventory, passphrase=passphrase)
         elif step.verb == "set":
             checkout.inventory = dataclasses.replace(inventory, token_version=int(step.value("token_version")))
         else:

@@ -36,6 +36,7 @@ class StepGenerator:
             self._damage_checkout: 2,
             self._hand_over: 1,
             self._go_back: 1,
+            self._lock_out: 1,
             self._lose_hosts: 3,
             self._add_or_expel_worker: 2,
         }
@@ -73,7 +74,8 @@ class StepGenerator:
                 yield f"{checkout}: {command}"
         else:
             yield f"{checkout}: {command}"
-        if self._machine.log[-1].ending == invariants.FINISHED and command != "backup" and "--limit" not in command:
+        changes_all_hosts = command not in invariants.KEEPING_HOSTS and "--limit" not in command
+        if self._machine.log[-1].ending == invariants.FINISHED and changes_all_hosts:
             self._leader = checkout
 
     def _run_any_playbook(self) -> Iterator[str]:
@@ -87,12 +89,27 @@ class StepGenerator:
             "rotate_keys rotate_token_seconds=0",
             "rotate_keys rotate_only=encryption",
             "rotate_keys rotate_only=service_account rotate_token_seconds=0",
+            "rotate_keys rotate_only=pool_tokens",
             "rotate_ca",
             "rotate_ca rotate_only=kubernetes",
             "rotate_ca rotate_only=etcd",
         )
         until = self._choose("", "", "", " rotate_until=add", " rotate_until=use")
         yield from self._run(self._choose(self._leader, *CHECKOUTS), command + until)
+
+    def _lock_out(self) -> Iterator[str]:
+        """Follow "An administrator leaves", while colleagues work and may miss the new passphrase."""
+        checkout = self._leader
+        number = 1 + max(int(other.inventory.passphrase) for other in self._cluster.checkouts.values())
+        yield f"{checkout}: set passphrase={number}"
+        yield from self._run(checkout, "rotate_passphrases")
+        if self._machine.log[-1].ending == invariants.KILLED:
+            yield from self._run_any_playbook()
+            yield f"{checkout}: rotate_passphrases"
+        yield from self._run(checkout, "rotate_all rotate_token_seconds=0")
+        colleague = self._rng.choice([name for name in CHECKOUTS if name != checkout])
+        yield self._choose(f"{colleague}: set passphrase={number}", f"{colleague}: copy_pki {checkout}")
+        yield from self._run(colleague, "backup")
 
     def _copy_checkout(self) -> Iterator[str]:
         target = self._choose_follower()

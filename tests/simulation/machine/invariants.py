@@ -1,4 +1,4 @@
-"""What has to hold in the machine. The numbers are those of the related invariants of the playbooks.
+"""What has to hold in the machine. The numbers are those of the related invariants of the playbooks, up to 8.
 
 After each change of a host or of etcd:
 
@@ -13,6 +13,9 @@ After each run:
 4. Each snapshot that was recorded as a backup has its key in an archive of the same place.
 5. A key in use has disappeared neither from the checkout, nor from the archive that was sent last.
 7. No check refuses the current checkout, a copy or clone of it, or the repetition of its killed run.
+9. After rotate_passphrases, no archive of the checkout or the backup storage has an earlier passphrase.
+   Nor does any archive ever have one together with a key that this checkout creates afterwards.
+10. After a rotate_all that was not interrupted, no master trusts a CA, key or token from before.
 
 This file reads only the model, and calls no code of the collection.
 """
@@ -35,6 +38,7 @@ FINISHED = "finished"
 KILLED = "killed"
 REFUSED = "refused"
 UNHEALTHY = "unhealthy"
+KEEPING_HOSTS = ("backup", "rotate_passphrases")
 
 
 class Oracle:
@@ -50,6 +54,9 @@ class Oracle:
         self._current_checkouts: set[str] = set()
         self._current_run: Step | None = None
         self._was_killed = False
+        # The passphrase to which a checkout has changed, and the one at the creation of each key.
+        self._changed_passphrases: dict[str, str] = {}
+        self._passphrases_of_keys: dict[str, str] = {}
 
     def note_event(self, step: Step) -> None:
         """Take note of a step that is no run."""
@@ -57,6 +64,13 @@ class Oracle:
             return
         if step.subject not in self._cluster.checkouts:
             self._current_checkouts.clear()
+            return
+        self._changed_passphrases.pop(step.subject, None)
+        if step.value("passphrase") and step.subject in self._current_checkouts and not self._was_killed:
+            # Only this run has to work now, as if it had been killed before its first change.
+            self._current_checkouts = {step.subject}
+            self._current_run = Step(step.subject, "rotate_passphrases")
+            self._was_killed = True
             return
         self._current_checkouts.discard(step.subject)
         can_fetch = self._cluster.setup.remote and not self._was_killed
@@ -73,6 +87,7 @@ class Oracle:
         self._had_ready_master = bool(cluster.ready_masters)
         self._trusted_before = {name: self._list_trusted(host) for name, host in cluster.hosts.items()}
         self._used_before = self._list_used_keys()
+        self._was_rotating = "rotation.json" in self._checkout.pki or any(map(_is_rotating, cluster.masters))
         self._pki_before = dict(self._checkout.pki)
         self._archive_before = cluster.storage.last_sent_archive
 
@@ -92,11 +107,16 @@ class Oracle:
         step = self._step
         self._check_backups()
         self._check_keys_were_kept()
+        self._check_passphrases_of_keys()
+        if ending == FINISHED and step.verb == "rotate_passphrases":
+            self._check_passphrase_was_changed()
+        if ending == FINISHED and step.verb == "rotate_all":
+            self._check_all_was_replaced()
         is_current = self._must_not_be_refused()
         if ending == REFUSED and is_current:
             self._report(7, f"the run was refused after '{self._current_run}': {message}")
 
-        has_converged = ending == FINISHED and step.verb != "backup" and not step.value("--limit")
+        has_converged = ending == FINISHED and step.verb not in KEEPING_HOSTS and not step.value("--limit")
         if has_converged:
             trusted = set().union(*map(self._list_trusted, self._cluster.masters))
             if self._is_going_back:
@@ -131,6 +151,8 @@ class Oracle:
             return False
         if self._was_killed:
             return step.command == last.command
+        if step.verb == "rotate_all" and (self._was_rotating or step.value("rotate_only")):
+            return False
         # The others have further needs, such as the key of a CA, a snapshot, or all workers in the inventory.
         if step.verb == "site":
             return True
@@ -226,8 +248,43 @@ class Oracle:
             if key not in available:
                 self._report(4, f"no archive has {key}, which the good snapshot {name} needs")
 
+    def _check_passphrase_was_changed(self) -> None:
+        passphrase = self._checkout.inventory.passphrase
+        self._changed_passphrases[self._step.subject] = passphrase
+        if any(model.read_passphrase(archive) != passphrase for archive in self._list_all_archives()):
+            self._report(9, "an archive still has an earlier passphrase")
+
+    def _check_passphrases_of_keys(self) -> None:
+        for key in _list_secret_keys(self._checkout.pki):
+            self._passphrases_of_keys.setdefault(key, self._changed_passphrases.get(self._step.subject, ""))
+        for archive in self._list_all_archives():
+            passphrase = model.read_passphrase(archive)
+            for key in _list_keys_of_archive(archive):
+                if passphrase < self._passphrases_of_keys.get(key, ""):
+                    self._report(9, f"{key} is in an archive with a passphrase that was replaced before it existed")
+
+    def _check_all_was_replaced(self) -> None:
+        if self._was_rotating or self._step.value("rotate_until") or self._step.value("rotate_token_seconds") != "0":
+            return
+        for master in self._cluster.masters:
+            for item in self._list_trusted(master) & self._trusted_before[master.name]:
+                self._report(10, f"{master.name} still trusts {item}")
+
+    def _list_all_archives(self) -> list[bytes]:
+        """Return those of the backup storage, and of the checkout of this run."""
+        local = [path.read_bytes() for path in Path(self._checkout.directory).glob("*/*.vault")]
+        return local + self._list_stored_archives()
+
     def _list_stored_archives(self) -> list[bytes]:
         return [content for name, content in self._cluster.storage.files.items() if name.endswith(".vault")]
+
+
+def _is_rotating(master: model.Host) -> bool:
+    """Return whether a master accepts an old and a new one of any CA or key."""
+    counts = [identity.bundle.count("BEGIN") for identity in master.identities.values()]
+    if master.api_server:
+        counts += [master.api_server.public_keys.count("BEGIN"), len(master.api_server.encryption_keys)]
+    return max(counts, default=0) > 1
 
 
 def _name_issuer(identity: model.Identity) -> str:

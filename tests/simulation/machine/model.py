@@ -10,6 +10,8 @@ import shutil
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
+from ansible.errors import AnsibleError
+
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
 from tests.simulation.steps import FIRST, WRITE, Setup
 
@@ -17,15 +19,40 @@ START_TIME = 1_767_225_600
 """The clock begins on 2026-01-01, because times go into digests, and digests decide between concurrent records."""
 VAULT_HEADER = b"$ANSIBLE_VAULT;"
 SALT_BYTES = 8
+PASSPHRASE_BYTES = 16
 
 
 class Killed(BaseException):
     """The run ends here. No handler of the collection catches it."""
 
 
+def format_passphrase(number: int) -> str:
+    """Return a passphrase of the archives. A later one sorts after the earlier ones."""
+    return str(number).zfill(PASSPHRASE_BYTES)
+
+
+def read_passphrase(archive: bytes) -> str:
+    return archive.removeprefix(VAULT_HEADER)[:PASSPHRASE_BYTES].decode()
+
+
+@dataclasses.dataclass(frozen=True)
+class Vault:
+    """Takes the place of ansible-vault. It stores the passphrase in the file, and compares it."""
+
+    passphrase: str
+
+    def encrypt(self, content: bytes) -> bytes:
+        return VAULT_HEADER + self.passphrase.encode() + os.urandom(SALT_BYTES) + content
+
+    def decrypt(self, content: bytes) -> bytes:
+        if read_passphrase(content) != self.passphrase:
+            raise AnsibleError("Decryption failed")
+        return content[len(VAULT_HEADER) + PASSPHRASE_BYTES + SALT_BYTES :]
+
+
 def open_archive(content: bytes) -> dict[str, bytes]:
     """Return the files of an archive in the cheap format that replaces ansible-vault and tar."""
-    return marshal.loads(content[len(VAULT_HEADER) + SALT_BYTES :])  # noqa: S302 - this process has written it
+    return marshal.loads(Vault(read_passphrase(content)).decrypt(content))  # noqa: S302 - this process has written it
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,11 +112,12 @@ class Inventory:
     masters: tuple[str, ...]
     workers: tuple[str, ...] = ("w1",)
     token_version: int = 1
+    passphrase: str = format_passphrase(1)
 
     def without(self, names: set[str]) -> Inventory:
         masters = tuple(name for name in self.masters if name not in names)
         workers = tuple(name for name in self.workers if name not in names)
-        return Inventory(masters, workers, self.token_version)
+        return dataclasses.replace(self, masters=masters, workers=workers)
 
 
 class Checkout:
@@ -140,8 +168,9 @@ class Storage:
         self.write(name, path.read_bytes())
 
     def write(self, name: str, content: bytes) -> None:
-        self._connect()[name] = content
-        if name.endswith(".vault"):
+        is_new = name not in self._connect()
+        self.files[name] = content
+        if is_new and name.endswith(".vault"):
             self.last_sent_archive = content
         self._after_write()
 

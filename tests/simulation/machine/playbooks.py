@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.action import (
     authorities,
     backup_check,
     cluster_records,
+    passphrases,
     pki_archive,
     remote_snapshot,
     remote_state,
@@ -31,12 +32,15 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _inventory_records
 from tests import snapshots
 from tests.bench.played.machine import KEY
-from tests.simulation.keys import PASSPHRASE
 from tests.simulation.machine.model import ApiServer, Etcd, Host, Identity
 from tests.simulation.machine.run import POOL, Run
 
 CAS = ("kubernetes", "etcd", "front_proxy")
-ROTATED = {"rotate_ca": (*CAS, "pools"), "rotate_keys": ("encryption", "service_account")}
+ROTATED = {
+    "rotate_ca": (*CAS, "pools"),
+    "rotate_keys": ("encryption", "service_account"),
+    "rotate_all": (*CAS, "pools", "encryption", "service_account", "pool_tokens"),
+}
 CA_DAYS = 36500
 """CAs begin at the time of the model, and have to be valid by the real clock too."""
 SECRET_PATH = "/registry/secrets/default/password"
@@ -72,6 +76,7 @@ def rotate(run: Run) -> None:
         "pki_directory": run.checkout.pki_directory,
         "days": CA_DAYS,
         "allow_workspace": True,
+        "everything": run.step.verb == "rotate_all",
         "ignore_outdated_clients": True,
         "token_seconds": float(run.step.value("rotate_token_seconds") or 3700),
     }
@@ -90,6 +95,19 @@ def rotate(run: Run) -> None:
             break
     run.call(rotation, stage="end", **options)
     _save_backup(run)
+    _unlock(run)
+
+
+def rotate_passphrases(run: Run) -> None:
+    run.begin("use")
+    run.call(
+        passphrases,
+        pki_directory=run.checkout.pki_directory,
+        archive_directory=run.checkout.snapshot_directory,
+        passphrase=run.passphrase,
+        former_passphrases=run.former_passphrases,
+        allow_workspace=True,
+    )
     _unlock(run)
 
 
@@ -120,7 +138,7 @@ def restore(run: Run) -> None:
         "archive_directory": run.checkout.snapshot_directory,
         "snapshot_directory": run.checkout.snapshot_directory,
         "pki_directory": run.checkout.pki_directory,
-        "archive_passphrase": PASSPHRASE,
+        "archive_passphrase": run.passphrase,
         "older_keys": run.wants_older_keys,
         "confirmed": True,
     }
@@ -155,6 +173,8 @@ PLAYBOOKS = {
     "backup": backup,
     "rotate_ca": rotate,
     "rotate_keys": rotate,
+    "rotate_all": rotate,
+    "rotate_passphrases": rotate_passphrases,
     "remove": remove,
     "restore": restore,
 }
@@ -268,7 +288,7 @@ def _save_backup(run: Run) -> None:
     cluster = run.cluster
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(cluster.time))
     snapshot = Path(run.checkout.snapshot_directory, f"{stamp}.db")
-    options = {"pki_directory": run.checkout.pki_directory, "passphrase": PASSPHRASE}
+    options = {"pki_directory": run.checkout.pki_directory, "passphrase": run.passphrase}
     archive = run.call(pki_archive, path=f"{snapshot.parent}/{stamp}.pki.vault", keep=1, confirmed_only=True, **options)
     snapshot.parent.mkdir(exist_ok=True)
     snapshots.write(snapshot, _encode_values(cluster.etcd))
@@ -307,7 +327,7 @@ def _encode_values(etcd: Etcd) -> dict[str, bytes]:
 
 def _send_state(run: Run, *, required: str) -> None:
     if run.cluster.setup.remote:
-        run.call(remote_state, pki_directory=run.checkout.pki_directory, passphrase=PASSPHRASE, required=required)
+        run.call(remote_state, pki_directory=run.checkout.pki_directory, passphrase=run.passphrase, required=required)
 
 
 def _unlock(run: Run) -> None:

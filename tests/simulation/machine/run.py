@@ -16,8 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _pki_summary
-from tests.simulation.keys import PASSPHRASE
-from tests.simulation.machine.model import Cluster, Host
+from tests.simulation.machine.model import Cluster, Host, format_passphrase
 from tests.simulation.steps import WRITE, Step
 
 POOL = "web"
@@ -60,6 +59,10 @@ class Run:
         self.checkout = cluster.checkouts[step.subject]
         self.inventory = self.checkout.inventory.without(step.names("remove_hosts"))
         self.wants_older_keys = bool(step.value("restore_older_keys"))
+        self.passphrase = self.inventory.passphrase
+        self.former_passphrases = []
+        if step.verb == "rotate_passphrases":
+            self.former_passphrases = [format_passphrase(number) for number in range(1, int(self.passphrase))]
         self.memory = _memory.Memory()
         self.lock = Lock(cluster, self.memory)
 
@@ -101,7 +104,8 @@ class Run:
         self.observe()
 
     def ask_witnesses(self, purpose: str, *, again: bool = False) -> None:
-        options = {"again": again, "older_keys": self.wants_older_keys, "all_nodes": self.step.verb == "rotate_ca"}
+        all_nodes = self.step.verb in ("rotate_ca", "rotate_all")
+        options = {"again": again, "older_keys": self.wants_older_keys, "all_nodes": all_nodes}
         for name in self.plan.cluster.witnesses:
             if self.call(witness, host=name, purpose=purpose, **options)["enough"]:
                 return
@@ -155,7 +159,8 @@ class Run:
             directory=Path(self.checkout.directory),
             pki=Path(self.checkout.pki_directory),
             storage=self.cluster.storage,
-            passphrase=PASSPHRASE,
+            passphrase=self.passphrase,
+            other_passphrases=self.former_passphrases,
             owner=owner,
             older_keys=self.wants_older_keys,
         )

@@ -10,7 +10,6 @@ import os
 import time
 from collections.abc import Callable
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
@@ -21,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _l
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _archive,
     _generations,
+    _passphrases,
     _rotation_progress,
     _rotation_repair,
     _x509,
@@ -83,11 +83,8 @@ class Seams:
         monkeypatch.setattr(_archive, "read_directory", lambda _directory: dict(self.run.checkout.pki))
         monkeypatch.setattr(_archive, "pack", lambda files, **_options: marshal.dumps(dict(files)))
         monkeypatch.setattr(_archive, "unpack", lambda content, **_options: marshal.loads(content))  # noqa: S302
-        vault = SimpleNamespace(
-            encrypt=lambda content: model.VAULT_HEADER + os.urandom(model.SALT_BYTES) + content,
-            decrypt=lambda content: content[len(model.VAULT_HEADER) + model.SALT_BYTES :],
-        )
-        monkeypatch.setattr(_ansible, "create_vault", always(vault))
+        monkeypatch.setattr(_ansible, "create_vault", model.Vault)
+        monkeypatch.setattr(_passphrases, "HASH_ROUNDS", 1)
 
     def _leave_out_other_subjects(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """The model has no versions and no size, and its processes always run with the files of their host."""

@@ -82,9 +82,10 @@ def test_each_key_that_reaches_the_pki_directory_is_in_the_table(tmp_path: Path)
     first = keys()
     seen = set(first)
     for stage in _rotation.STAGES:
-        _rotation.Rotation(store, settings).carry_out(_rotation.NAMES, stage)
+        _rotation.Rotation(store, settings).carry_out(_rotation.ALL_NAMES, stage)
         seen |= set(keys())
 
+    assert seen == {f"pki/{name}" for name in _authority.SECRET_FILES}, "each has to get a new passphrase"
     listed = [path for row in ROWS for path in row.paths if path.startswith("pki/")]
     assert [name for name in seen if not any(fnmatch(name, path) for path in listed)] == []
     assert [path for path in listed if not any(fnmatch(name, path) for name in seen)] == []

@@ -12,7 +12,12 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import authorities, rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _rotation,
+    _x509,
+)
 from tests.unit.plugins.plugin_utils._pki.hosts import SETTINGS, Hosts
 
 
@@ -313,3 +318,14 @@ def test_module_authorities_repairs_it_too(ahead: Cluster, *, check_mode: bool) 
     hostvars = {name: {"ansible_facts": {"host_observation": one}} for name, one in ahead.hosts.observations.items()}
     assert action.run(None, {"cluster_topology": {**ahead.hosts.topology, "etcd": []}, "hostvars": hostvars})["changed"]
     assert len(ahead.hosts.store().read_certificates("etcd/ca.crt")) == (1 if check_mode else 2)
+
+
+def test_keys_of_deleted_pools_are_replaced_too(tmp_path: Path) -> None:
+    """A later pool would use them."""
+    cluster = Cluster(tmp_path / "pki")
+    _authority_apply.AuthorityMaker(cluster.hosts.store(), SETTINGS, pools=True).carry_out()
+    cluster.hosts.topology["pools"] = {}
+    before = {path: path.read_bytes() for path in cluster.directory.glob("pools/*.key")}
+    for stage in _rotation.STAGES:
+        cluster.run(stage, "pools", "pool_tokens")
+    assert [path.read_bytes() == content for path, content in before.items()] == [False, False]

@@ -1,0 +1,207 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module passphrases. It changes pki and its archives. No host is contacted."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+from collections.abc import Callable, Mapping
+from functools import partial
+from pathlib import Path
+from typing import Any, ClassVar, NamedTuple
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _archive,
+    _authority,
+    _folder_owners,
+    _owner,
+    _passphrases,
+    _vault,
+    _workspace,
+    _x509,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority_apply import AuthorityStep
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
+
+NO_PKI = "{directory} has no keys. Correct pki_directory, or run site for a new cluster."
+NO_PASSPHRASE = "The inventory has no passphrase. Set the new pki_passphrase or pki_archive_passphrase."
+NO_PKI_PASSPHRASE = "pki_passphrase is empty, but the keys in {directory} are encrypted. Set it to the new passphrase."
+NOT_NEW = (
+    "{variable} is one of rotate_former_passphrases. "
+    "Give it a new value in the inventory. If it is to stay, take it out of the list."
+)
+NOTHING_TO_DO = (
+    "All keys and archives already have the passphrases of the inventory. "
+    "Set new ones there, and list the old ones in rotate_former_passphrases."
+)
+NOT_CONFIRMED = (
+    "No master has confirmed that {directory} is current, so it cannot go to the backup storage. "
+    "Make a master reachable. If all are lost, move the directory away, and first run restore with the passphrases "
+    "of the newest archive there."
+)
+SHARED_DIRECTORY = (
+    "Another cluster has saved archives in {directory} too, and could no longer open them. "
+    "Give each cluster its own pki_archive_directory. Then delete {directory}/{owners}."
+)
+LINK = "{path} is a link, and others may need its target with the former passphrase. Replace it by a copy."
+KEY_NOT_OPENED = "A key in {directory} cannot be opened: {error}. Add its passphrase to rotate_former_passphrases."
+ARCHIVE_ADVICE = "Add their passphrases to rotate_former_passphrases. If those are lost, move these files away."
+
+
+class _Archive(NamedTuple):
+    """An archive on the control node or in the backup storage."""
+
+    place: str
+    content: bytes
+    write: Callable[[bytes], None]
+
+
+class ActionModule(_base.LocalAction):
+    """Compute the new content of all files, and then write one after the other."""
+
+    BYPASS_HOST_LOOP = True
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "allow_workspace": {"type": "bool", "default": False},
+        "archive_directory": {"type": "path", "required": True},
+        "former_passphrases": {"type": "list", "elements": "str", "default": [], "no_log": True},
+        "passphrase": {"type": "str", "required": True, "no_log": True},
+        "pki_directory": {"type": "path", "required": True},
+        "pki_passphrase": {"type": "str", "default": "", "no_log": True},
+        "settings": {"type": "dict", "default": {}, "no_log": True},
+    }
+    ERRORS = (_authority.AuthorityError, _client.StorageError, _local.LocalError, OSError)
+
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        _workspace.refuse(arguments["pki_directory"], task_vars, allowed=arguments["allow_workspace"])
+        try:
+            steps = self._plan(arguments, task_vars)
+        except (_base.Refused, _client.StorageError) as error:
+            raise _base.Refused(f"No passphrase was changed. {error}") from error
+        if not self._task.check_mode:
+            self._apply(steps)
+        plan = [step.description for step in steps]
+        return {"changed": bool(plan), "plan": plan, "diff": _diff.format_plan(plan)}
+
+    def _plan(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> list[AuthorityStep]:
+        directory = arguments["pki_directory"]
+        files = _archive.read_directory(directory)
+        former = [passphrase for passphrase in arguments["former_passphrases"] if passphrase]
+        _check_passphrases(arguments, files, former=former)
+        state = _open_storage(arguments, task_vars)
+        local_archives = _read_local_archives(arguments["archive_directory"], task_vars)
+        change = _passphrases.PassphraseChange(
+            pki_passphrase=arguments["pki_passphrase"], archive_passphrase=arguments["passphrase"], former=former
+        )
+
+        self._display.display(f"Opening the keys in {directory}")
+        steps = _plan_pki(change, files, directory=directory)
+        if state:
+            storage_steps = self._plan_archives(change, _read_stored_archives(state.storage))
+            if steps or storage_steps:
+                # With this one write, all control nodes need the new passphrases, and can fetch the keys with them.
+                steps.append(AuthorityStep(f"send the keys to {state.storage.path}", state.send))
+            steps += storage_steps
+        steps += self._plan_archives(change, local_archives)
+        if not steps and not former:
+            raise _base.Refused(NOTHING_TO_DO)
+        return steps
+
+    def _plan_archives(self, change: _passphrases.PassphraseChange, archives: list[_Archive]) -> list[AuthorityStep]:
+        steps = []
+        problems = []
+        for archive in archives:
+            self._display.display(f"Opening {archive.place}")
+            try:
+                content = change.convert_archive(archive.content)
+            except _passphrases.PassphraseError as error:
+                problems.append(f"  {archive.place}: {error}")
+                continue
+            if content != archive.content:
+                steps.append(AuthorityStep(f"encrypt {archive.place}", partial(archive.write, content)))
+        if problems:
+            raise _base.Refused("\n".join(["These archives cannot be opened:", *problems, ARCHIVE_ADVICE]))
+        return steps
+
+    def _apply(self, steps: list[AuthorityStep]) -> None:
+        for number, step in enumerate(steps, start=1):
+            self._display.display(f"Step {number} of {len(steps)}: {step.description}")
+            try:
+                step.do()
+            except self.ERRORS as error:
+                raise _base.Refused(
+                    f"Step {number} has failed, so some files still have a former passphrase. {error} "
+                    "Correct this, and run the same command again."
+                ) from error
+
+
+def _check_passphrases(arguments: Mapping[str, Any], files: _passphrases.Files, *, former: list[str]) -> None:
+    """Refuse new passphrases that are missing, or are not new."""
+    directory = arguments["pki_directory"]
+    if _authority.SIGNING_KEY not in files:
+        raise _base.Refused(NO_PKI.format(directory=directory))
+    if not arguments["passphrase"]:
+        raise _base.Refused(NO_PASSPHRASE)
+    if not arguments["pki_passphrase"] and _x509.is_encrypted(files[_authority.SIGNING_KEY]):
+        raise _base.Refused(NO_PKI_PASSPHRASE.format(directory=directory))
+    variables = {"pki_passphrase": arguments["pki_passphrase"], "pki_archive_passphrase": arguments["passphrase"]}
+    for variable, passphrase in variables.items():
+        if _vault.strip_passphrase(passphrase) in map(_vault.strip_passphrase, former):
+            raise _base.Refused(NOT_NEW.format(variable=variable))
+        if _passphrases.is_retired(passphrase, files):
+            raise _base.Refused(_passphrases.RETIRED.format(variable=variable))
+
+
+def _plan_pki(
+    change: _passphrases.PassphraseChange, files: _passphrases.Files, *, directory: str
+) -> list[AuthorityStep]:
+    try:
+        changed = change.convert_pki(files)
+    except _passphrases.PassphraseError as error:
+        raise _base.Refused(KEY_NOT_OPENED.format(directory=directory, error=error)) from error
+    steps = []
+    for name, content in changed.items():
+        path = os.path.join(directory, name)
+        if os.path.islink(path):
+            raise _base.Refused(LINK.format(path=path))
+        verb = "encrypt" if name in _authority.SECRET_FILES else "write"
+        steps.append(AuthorityStep(f"{verb} {path}", partial(_local.write_private, path, content)))
+    return steps
+
+
+def _open_storage(arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> _state.State | None:
+    """Return the state in the backup storage, if the cluster has one. Fail unless pki may be sent there."""
+    topology = _cluster_topology.get_topology(task_vars)
+    if not topology["remote"]:
+        return None
+    if topology["remote"]["problem"]:
+        raise _base.Refused(topology["remote"]["problem"])
+    if not _memory.read().checked:
+        raise _base.Refused(NOT_CONFIRMED.format(directory=arguments["pki_directory"]))
+    state = _remote_state.build_state(topology, arguments)
+    return dataclasses.replace(state, other_passphrases=[*arguments["former_passphrases"], arguments["pki_passphrase"]])
+
+
+def _read_stored_archives(storage: _client.BackupStorage) -> list[_Archive]:
+    names = [name for name in storage.list_files() if _state.ARCHIVE_NAME.fullmatch(name)]
+    contents = storage.read_directory(_state.ARCHIVE_DIRECTORY) if names else {}
+    return [_Archive(f"{name} in {storage.path}", contents[name], partial(storage.write, name)) for name in names]
+
+
+def _read_local_archives(archive_directory: str, task_vars: dict[str, Any]) -> list[_Archive]:
+    """Return the archives of the playbook backup, and those of each pki that a fetch has replaced."""
+    sources = task_vars.get("ansible_inventory_sources") or []
+    backups = _snapshot_files.choose_safe_directory(archive_directory, sources=sources)
+    if _folder_owners.claim_backups(backups, task_vars, apply=False):
+        raise _base.Refused(SHARED_DIRECTORY.format(directory=backups, owners=_owner.FILE))
+    replaced = os.path.join(_cluster_topology.get_topology(task_vars)["directory"], _state.REPLACED_DIRECTORY)
+    paths: set[Path] = set()
+    for directory in (archive_directory, backups, replaced):
+        paths.update(path.resolve() for path in Path(directory).glob("*.pki.vault"))
+    return [_Archive(str(path), path.read_bytes(), partial(_local.write_private, str(path))) for path in sorted(paths)]

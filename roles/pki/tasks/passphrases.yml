@@ -1,0 +1,10 @@
+---
+- name: Encrypt the keys and the archives with the new passphrases
+  quorate.kubernetes.passphrases:
+    pki_directory: "{{ pki_directory }}"
+    pki_passphrase: "{{ pki_passphrase }}"
+    archive_directory: "{{ pki_archive_directory }}"
+    passphrase: "{{ pki_archive_passphrase }}"
+    former_passphrases: "{{ rotate_former_passphrases | default([]) | quorate.kubernetes.as_list }}"
+    settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
+    allow_workspace: "{{ pki_allow_workspace }}"
