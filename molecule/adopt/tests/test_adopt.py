@@ -402,7 +402,8 @@ def test_killed_in_the_import_of_keys(probed):
 def adopt_with_unknown_flag(variable, **settings):
     failed = run_playbook("adopt", "-e", json.dumps({variable: {"no-such-flag": "1"}, **settings}), inventory=SURVEYED)
     assert failed.code != 0
-    assert re.search("no-such-flag.*runs again as it did before", failed.flat_output), failed.last_lines
+    # The inventory check warns of the flag too. Only the journal has its dashes.
+    assert re.search("--no-such-flag.*runs again as it did before", failed.flat_output), failed.last_lines
 
 
 @pytest.mark.parametrize("step", list(KILLS)[:3])
@@ -663,7 +664,7 @@ def test_new_master_and_worker_get_no_value_of_another_host(hosts, addresses, et
 def test_only_root_reads_the_snapshots_with_unencrypted_secrets(hosts):
     """The cluster still stores Secrets as kubeadm did. The snapshots are then deleted, so that the search for secrets needs no exception."""
     command = "find /var/lib/quorate -path '*/snapshots/*.db' -printf '%u:%m\\n' -delete"
-    assert {line for name in MASTERS for line in run_command(hosts[name], command).split()} == {"root:600"}
+    assert {line for name in (*MASTERS, "m4") for line in run_command(hosts[name], command).split()} == {"root:600"}
 
 
 def test_clients_were_served_in_every_phase():
