@@ -464,8 +464,10 @@ class Client:
     def _note_warnings(self, headers: Iterable[str]) -> None:
         for header in headers:
             match = re.match(r'299 \S+ "(.*)"', header)
-            if match and match[1] not in self.warnings:
-                self.warnings.append(match[1])
+            # The header escapes quotes and backslashes.
+            warning = re.sub(r"\\(.)", r"\1", match[1]) if match else ""
+            if warning and warning not in self.warnings:
+                self.warnings.append(warning)
 
     def _connect(self) -> http.client.HTTPConnection:
         parts = urllib.parse.urlsplit(self.server)

@@ -141,7 +141,7 @@ class PodSecurityCheck:
         error, warnings = _try_pod(self._client, pod, namespace if is_current else _UNLABELLED_NAMESPACE)
         messages = [error, *warnings] if namespace in self._levels else [error]
         for message in messages:
-            match = _VIOLATION.search(message.replace('\\"', '"'))
+            match = _VIOLATION.search(message)
             if match and LEVELS.index(match[1]) <= LEVELS.index(level):
                 return f"the level {match[1]} forbids {match[2]}"
         # After any other error, Pod Security has not judged the pod by this level.

@@ -328,7 +328,8 @@ def test_refused_uninstall_keeps_the_release_and_what_it_needs(site):
 def test_job_with_a_ttl_runs_until_it_has_succeeded(site):
     entries = {"once": {"objects": [job(ttlSecondsAfterFinished=0)]}}
     for phase in ("Failed", "Succeeded"):
-        site.apply_with_pod(phase, entries, fails=phase == "Failed")
+        output = site.apply_with_pod(phase, entries, fails=phase == "Failed")["output"]
+        assert 'would violate PodSecurity "restricted' in output
         harness.wait_for(
             lambda: not site.cluster.get("-n", site.namespace, "job/once"), description="the end of the TTL"
         )
