@@ -46,6 +46,7 @@ build_ignore:
   - inventories/*/monitoring
   - inventories/*/user_data
   - inventories/*/status
+  - inventories/*/.objects
   - inventories/*/.snapshots
   - inventories/*/.status
   - inventories/*/*.kubeconfig

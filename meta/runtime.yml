@@ -78,6 +78,7 @@ action_groups:
     - restore_source
     - restored_dns
     - restored_nodes
+    - restored_objects
     - rollout
     - rotation
     - run_check
@@ -85,7 +86,9 @@ action_groups:
     - served_certificates
     - service_account_tokens_info
     - smoke_test
+    - snapshot_objects
     - status
+    - stored_objects_info
     - summary
     - timer
     - timer_check
@@ -125,6 +128,7 @@ plugin_routing:
     kubeadm_files_info: {action_plugin: quorate.kubernetes.host_module}
     package_locks_info: {action_plugin: quorate.kubernetes.host_module}
     served_certificates: {action_plugin: quorate.kubernetes.host_module}
+    stored_objects_info: {action_plugin: quorate.kubernetes.host_module}
     timer: {action_plugin: quorate.kubernetes.host_module}
     timer_check: {action_plugin: quorate.kubernetes.host_module}
     # Deprecated names. docs/reference/deprecated.md lists them.

@@ -92,7 +92,6 @@ objects:
 
 import base64
 import contextlib
-import ctypes
 import hashlib
 import json
 import os
@@ -112,7 +111,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
     _snapshot_plan,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SnapshotError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _throwaway
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
@@ -128,7 +127,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 KUBERNETES_PREFIX = "/registry/"
 NICENESS = 10
-PR_SET_PDEATHSIG = 1
 
 
 class DrillDirectory:
@@ -246,13 +244,9 @@ class ThrowawayEtcd:
         All are read at the revision of the restore, because later ones lack the keys whose leases expire.
         """
         at_revision = f"--rev={revision}"
-        server = self._start()
-        try:
+        with _throwaway.run_server(self._build_command(), log_file=_drill_plan.LOG_FILE) as server:
             listing = self._get(server, KUBERNETES_PREFIX, at_revision, "--prefix", "--keys-only", "--limit=1")
             answers = {name: self._get(server, name, at_revision) for name in self._params["names"]}
-        finally:
-            server.kill()
-            server.wait()
 
         digests = {}
         for name, answer in answers.items():
@@ -261,20 +255,12 @@ class ThrowawayEtcd:
                 digests[name] = hashlib.sha256(value).hexdigest()
         return {"objects": listing.get("count", 0), "digests": digests}
 
-    def _start(self) -> subprocess.Popen[bytes]:
+    def _build_command(self) -> list[str]:
         params = self._params
         arguments = _drill_plan.build_server_arguments(
             ca=params["ca"], certificate=params["certificate"], key=params["key"]
         )
-        with open(_drill_plan.LOG_FILE, "wb") as log:
-            # The module has no threads, which would make preexec_fn unsafe.
-            return subprocess.Popen(  # pylint: disable=ansible-bad-function
-                [self.find_binary(), *arguments],
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-                preexec_fn=_end_with_parent,
-            )
+        return [self.find_binary(), *arguments]
 
     def _get(self, server: subprocess.Popen[bytes], name: str, *options: str) -> dict[str, Any]:
         """Run C(etcdctl get), and retry until etcd has started."""
@@ -307,10 +293,6 @@ def _detach_from_ansible() -> None:
             os.close(int(descriptor))
 
 
-def _end_with_parent() -> None:
-    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL))
-
-
 def _interrupt(number: int, _frame: object) -> None:
     raise _host.HostError(f"It was interrupted by {signal.Signals(number).name}.")
 
@@ -322,8 +304,7 @@ def _isolate_process() -> None:
     os.environ.update(environment)
     os.nice(NICENESS)
     _host.run(["ionice", "-c", "3", "-p", str(os.getpid())])
-    with open("/proc/self/oom_score_adj", "w", encoding="ascii") as file:
-        file.write("1000")
+    _throwaway.raise_oom_score()
 
 
 def run_drill(directory: DrillDirectory, params: dict[str, Any]) -> dict[str, Any]:

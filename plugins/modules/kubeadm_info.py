@@ -52,8 +52,8 @@ answer:
 import os
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_host, _survey_mask
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _mask, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -71,7 +71,7 @@ def main() -> None:
         answer = (
             _survey_host.read_keys() if module.params["private"] else _survey_host.observe(module.params["modules"])
         )
-    module.exit_json(changed=False, masked=_survey_mask.apply_mask(answer, module.params["mask"]))
+    module.exit_json(changed=False, masked=_mask.apply_mask(answer, module.params["mask"]))
 
 
 if __name__ == "__main__":

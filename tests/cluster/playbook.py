@@ -92,6 +92,13 @@ def assert_no_warning(run: Run) -> Run:
     return run
 
 
+def read_objects_confirmation(preview: Run) -> str:
+    """The variable with which a preview of restore_objects asks to be confirmed."""
+    found = re.search(r"restore_objects_confirmed=\w+", preview.output)
+    assert found, preview.last_lines
+    return found[0]
+
+
 def smoke_test_results(run: Run) -> list[str]:
     """The result of each check in the report of the playbook smoke_test."""
     return re.findall(r"^(passed|FAILED|skipped)  ", run.output, re.M)

@@ -8,7 +8,7 @@ import pytest
 from xdist.scheduler import LoadScopeScheduling
 
 # The tests in each of these directories share an expensive fixture, such as an API server or a host, or a port.
-SHARED_FIXTURE = ("api", "certificates", "charts", "components", "logs", "manual", "network")
+SHARED_FIXTURE = ("api", "certificates", "charts", "components", "logs", "manual", "network", "objects")
 # These tests measure no times, and run no program that has deadlines. So `make test` can run them while a scenario waits.
 UNTIMED = ("artifacts", "certificates", "compromised", "manual", "packages", "remote")
 # These files have the longest tests, which mostly wait. If they came last, the other workers would have nothing to do.

@@ -194,7 +194,9 @@ def test_each_number_has_a_rule_and_a_valid_default(role: Path) -> None:
         *_variable_rules.RULES,
         *CHECKED_IN_TOPOLOGY,
     }
-    assert {name for name in _variable_rules.RULES if name.startswith(f"{role.name}_")} <= set(options)
+    # The prefix of restore is also that of restore_objects.
+    declared = {name for other in ROLES if other.name.startswith(role.name) for name in options_of(other)}
+    assert {name for name in _variable_rules.RULES if name.startswith(f"{role.name}_")} <= declared
     defaults = {
         name: value for name, value in (load(role / "defaults/main.yml") or {}).items() if "{{" not in str(value)
     }
@@ -581,6 +583,7 @@ def test_build_includes_all_files_that_a_run_needs() -> None:
         "user_data/web.cloud-init.txt",
         "admin.kubeconfig.backup-20260101T000000Z.bak",
         ".quorate-run",
+        ".objects/shop-20260101T000000Z-0a1b2c/secret_password.yml",
         ".pki-replaced/20260101T000000Z-0a1b.pki.vault",
     ],
 )

@@ -22,7 +22,7 @@ from lab.versions import NEWEST
 from tests.cluster.guestbook import Guestbook, Writer
 from tests.cluster.hosts import run_command
 from tests.cluster.lab_command import run_lab_command
-from tests.cluster.playbook import assert_unchanged, smoke_test_results
+from tests.cluster.playbook import assert_unchanged, read_objects_confirmation, smoke_test_results
 from tests.cluster.secrets import TEST_SECRET
 from tests.cluster.wait import wait_until, wait_until_empty
 from tests.manual import tools
@@ -154,6 +154,22 @@ def test_load_adds_pods(reader, api):
     assert len(ready_pods(api, "app=guestbook")) == 1
     reader.follow("guestbook-load")
     wait_until("more pods", lambda: len(ready_pods(api, "app=guestbook")) > 1, within=60)
+
+
+def test_deleted_namespace_returns_with_its_entries(reader, api, inventory, guestbook, volume):
+    reader.type(f"{PLAYBOOK}backup")
+    assert guestbook.request("after the backup").status == 201
+    reader.type("kubectl delete namespace guestbook")
+    assert guestbook.request().status == 404
+
+    preview = assert_unchanged(reader.follow("objects-preview", fails=True))
+    assert api.request("/api/v1/namespaces/guestbook").status == 404
+    reader.type(f"{blocks('objects-preview')[0].text.strip()} -e {read_objects_confirmation(preview)}")
+
+    assert guestbook.read()[1:] == [ENTRY, "after the backup"]
+    assert ENTRY in Guestbook(ADDRESS, guestbook.context, "book.example.com").read()
+    assert [one["spec"]["local"]["path"] for one in api.get("/api/v1/persistentvolumes")["items"]] == [volume]
+    assert [path.name for path in (inventory / ".objects").iterdir()] == [".gitignore"]
 
 
 def test_second_run_changes_nothing(reader):

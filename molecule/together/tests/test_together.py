@@ -27,7 +27,14 @@ from tests.cluster.etcd import all_voters, encryption_keys_in_use, find_leader, 
 from tests.cluster.hosts import changed_items, managed_state, run_command, run_parallel
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.objects import CONFIG_MAPS, assert_watch_expired, create_config_map, new_event
-from tests.cluster.playbook import assert_no_warning, assert_ok, assert_unchanged, run_playbook, smoke_test_results
+from tests.cluster.playbook import (
+    assert_no_warning,
+    assert_ok,
+    assert_unchanged,
+    read_objects_confirmation,
+    run_playbook,
+    smoke_test_results,
+)
 from tests.cluster.pools import Pools
 from tests.cluster.probe import Probe
 from tests.cluster.secrets import TEST_SECRET, search_files, search_patterns
@@ -347,6 +354,21 @@ def test_restored_cluster_has_all_its_options(
     assert ready_nodes(api) == {*MASTERS, WORKER, MACHINE}
     assert status_of(first_token(api)) == 401
     assert_unchanged(run(inventory, "site"))
+
+
+@pytest.mark.long
+def test_one_secret_returns_from_the_backup_storage_and_from_before_the_rotation(
+    inventory, api, assert_secret_has_current_key
+):
+    snapshot = f"snapshots/{snapshots()[0].name}"
+    assert not (inventory / snapshot).exists()
+    assert api.request(f"{SECRETS}/survivor", method="DELETE").status == 200
+    selection = f"restore_snapshot={snapshot} restore_objects_namespace=default restore_objects_names=secret/survivor"
+    preview = assert_unchanged(run_playbook("restore_objects", "-e", selection, inventory=inventory))
+    # As in a pipeline, whose second job has a fresh checkout.
+    shutil.rmtree(inventory / ".objects")
+    run(inventory, "restore_objects", "--limit", WORKER, "-e", selection, "-e", read_objects_confirmation(preview))
+    assert_secret_has_current_key(api, inventory)
 
 
 @pytest.mark.long

@@ -40,7 +40,12 @@ HOST_PATHS = (
     "restore_path",
     "workers_network_ready_path",
 )
-MAY_BE_EMPTY = ("etcd_log_directory", "node_firewall_networks", "workers_network_ready_path")
+MAY_BE_EMPTY = (
+    "etcd_log_directory",
+    "node_firewall_networks",
+    "restore_objects_namespace",
+    "workers_network_ready_path",
+)
 
 _MAX_NUMBER = 2**63 - 1
 _WEEK = 7 * 24 * 3600
@@ -59,6 +64,7 @@ _ALERTMANAGER = re.compile(r"https?://([\w.-]+|\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\])(:
 _ADMISSION_PLUGIN = re.compile(r"[A-Z][A-Za-z]*")
 _MINOR_VERSION = re.compile(r"(kubernetes|etcd)=[0-9]+\.[0-9]+")
 _TRAEFIK_FLAG = re.compile(r"[a-z][^\sA-Z=]*")
+_OBJECT = re.compile(r"[A-Za-z][A-Za-z0-9.-]*/[^/\n]+")
 _NAMESPACE = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
 
 
@@ -257,6 +263,9 @@ RULES: Mapping[str, ValueRule] = {
     "remove_drain_timeout": _TIMEOUT,
     "reset_grace_period": _require_range("a number of seconds", 0, _WEEK),
     "rotate_token_seconds": _SECONDS,
+    "restore_objects_names": _require_pattern("a kind and a name, such as deployment/web,", _OBJECT),
+    "restore_objects_namespace": _require_pattern("the name of one namespace", _NAMESPACE),
+    "restore_objects_timeout": _TIMEOUT,
     "smoke_test_sample": _require_range("a number of nodes", 2),
     "smoke_test_timeout": _TIMEOUT,
     "status_backup_days": _require_range("a number of days", 1),

@@ -47,7 +47,7 @@ SCOPES = (
     Scope(r"etcd_.*", MEMBERS),
     Scope(r"pki_(admin|break_glass)_.*", NODES, once=True),
     Scope(r"(container_runtime|flannel|load_balancer|workers)_.*|node_(labels|taints)", NODES),
-    Scope(r"(pin|rotate|smoke_test|status)_.*|pki_authority_days|upgrade_plan_file", HOSTS, once=True),
+    Scope(r"(pin|restore_objects|rotate|smoke_test|status)_.*|pki_authority_days|upgrade_plan_file", HOSTS, once=True),
 )
 
 

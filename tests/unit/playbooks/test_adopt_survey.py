@@ -47,7 +47,7 @@ ADMIT = """
 @pytest.fixture
 def run(tmp_path):
     metrics = static_pod("etcd", "--listen-metrics-urls=http://192.168.77.11:2381")
-    hosts, masking = raw(encrypting(), metrics), ROLES.parent / "plugins/module_utils/_adoption/_survey_mask.py"
+    hosts, masking = raw(encrypting(), metrics), ROLES.parent / "plugins/module_utils/_mask.py"
     (tmp_path / "answers.json").write_text(
         json.dumps({**hosts, "private": private_files(hosts), "masking": str(masking)})
     )

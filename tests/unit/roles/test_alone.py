@@ -26,6 +26,7 @@ OPERATIONS = (
     "remove",
     "reset",
     "restore",
+    "restore_objects",
     "smoke_test",
     "status",
     "upgrade",

@@ -10,7 +10,7 @@ import secrets
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_mask
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _mask
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action
@@ -37,7 +37,7 @@ class KubeadmInfoAction(_host_action.HostAction):
             stderr_tail = str(result.get("module_stderr", ""))[-200:]
             raise _base.Refused(to_one_line(f"{result.get('msg', '')} {stderr_tail}"))
         try:
-            raw = _survey_mask.remove_mask(result["masked"], mask)
+            raw = _mask.remove_mask(result["masked"], mask)
             return self.handle_answer(raw, task_vars)
         except _answer.AnswerError as error:
             raise _base.Refused(f"{to_one_line(str(error))}.") from None

@@ -1,0 +1,197 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module snapshot_objects. It writes objects of a snapshot as manifests on the control node."""
+
+from __future__ import annotations
+
+import base64
+import functools
+import json
+import secrets
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags, _mask
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, RestoreError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _arguments,
+    _host_action,
+    _run_folder,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+    _backups,
+    _encryption,
+    _progress,
+    _snapshot,
+    _snapshot_files,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _artifact_settings, _binaries
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _unit_arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _directory, _selection, _values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
+
+ARGUMENT_SPEC: dict[str, Any] = {
+    **_backups.ARGUMENT_SPEC,
+    "api_server_flags": {"type": "dict", "default": {}},
+    "names": {"type": "list", "elements": "str", "default": []},
+    "namespace": {"type": "str", "default": ""},
+    "skip_unreadable": {"type": "bool", "default": False},
+    "snapshot": {"type": "str", "default": _backups.LATEST},
+    "timeout": {"type": "int", "default": 300},
+}
+
+MODULE = "quorate.kubernetes.stored_objects_info"
+READING_FLAGS = ("emulated-version", "feature-gates", "runtime-config")
+"""The flags of the user that decide which values an API server can read."""
+MAX_SHOWN = 10
+
+
+class ActionModule(_host_action.HostAction):
+    """Read a snapshot on the control node, and have a master decode the selected values."""
+
+    ERRORS = (
+        RestoreError,
+        ArtifactError,
+        _expressions.ExpressionError,
+        _snapshot.SnapshotError,
+        _client.StorageError,
+        _local.LocalError,
+        OSError,
+    )
+
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        arguments = _arguments.validate(self, ARGUMENT_SPEC)
+        selection = _selection.Selection(arguments["namespace"], sorted(arguments["names"]))
+        backups = _backups.BackupLocations.from_task(arguments, task_vars)
+        snapshot = backups.find_snapshot(arguments["snapshot"])
+        self._display.display(f"Reading the snapshot {snapshot}")
+        facts = _snapshot_files.read_facts(snapshot)
+        if facts["problem"]:
+            raise RestoreError(f"Nothing was changed. {facts['problem']} {_suggest_snapshots(backups, snapshot)}")
+
+        checksum = _directory.compute_checksum([facts["sha256"], selection.names, arguments["skip_unreadable"]])
+        name = f"{_directory.PARENT}/{selection.namespace or 'cluster'}-{snapshot.stem}-{checksum[:6]}"
+        directory = Path(backups.directory, name)
+        if not directory.exists():
+            try:
+                manifests, notes = self._export(
+                    snapshot, selection, backups=backups, arguments=arguments, task_vars=task_vars
+                )
+            except _selection.NotInSnapshotError as error:
+                raise RestoreError(
+                    f"Nothing was restored from {snapshot}. {strip_unprintable(str(error))} "
+                    f"{_suggest_snapshots(backups, snapshot)}"
+                ) from None
+            if self._task.check_mode:
+                directory = _run_folder.path(f"{_directory.PARENT}/{secrets.token_hex(8)}")
+            _directory.write(directory, manifests, [strip_unprintable(note) for note in notes])
+        return {"changed": False, "directory": str(directory)}
+
+    def _export(
+        self,
+        snapshot: Path,
+        selection: _selection.Selection,
+        *,
+        backups: _backups.BackupLocations,
+        arguments: Mapping[str, Any],
+        task_vars: dict[str, Any],
+    ) -> tuple[list[Manifest], list[str]]:
+        progress = _progress.Progress(self._display.display, "Reading the snapshot")
+        values = [value for value in _snapshot.read_values(snapshot, progress=progress) if selection.may_need(value)]
+        selection.require_namespace(values)
+        search = backups.find_keys(_snapshot.list_required_keys(values), snapshot=snapshot)
+        decode = functools.partial(self._decode, arguments=arguments, task_vars=task_vars)
+        objects, unreadable = _values.read_objects(values, keys=search.keys, decode=decode)
+        if unreadable and not arguments["skip_unreadable"]:
+            lines = [f"Nothing was changed, because {len(unreadable)} of the objects in {snapshot} cannot be read:"]
+            lines += [f"  {to_one_line(problem)}" for problem in unreadable[:MAX_SHOWN]]
+            if search.missing:
+                lines += search.problems[:MAX_SHOWN]
+                lines.append("Put a key archive (*.pki.vault) from that time or later beside the snapshot.")
+            lines.append("To restore the others, add -e restore_objects_skip_unreadable=true")
+            raise RestoreError("\n".join(lines))
+        manifests, notes = selection.export(objects)
+        return manifests, unreadable + notes
+
+    def _decode(
+        self, contents: Mapping[str, bytes], *, arguments: Mapping[str, Any], task_vars: dict[str, Any]
+    ) -> Mapping[str, Any]:
+        """Decode plain and encrypted values apart, because the user's configuration may refuse plain ones."""
+        flags = _go_flags.normalize(arguments["api_server_flags"])
+        encrypted = {path: content for path, content in contents.items() if _encryption.parse_prefix(content)}
+        plain = {path: content for path, content in contents.items() if path not in encrypted}
+        decode = functools.partial(self._decode_on_master, timeout=arguments["timeout"], task_vars=task_vars)
+        objects = decode(plain, _format_flags(flags, READING_FLAGS)) if plain else {}
+        if encrypted and flags.get(_value_checks.ENCRYPTION_FLAG):
+            objects.update(decode(encrypted, _format_flags(flags, [*READING_FLAGS, _value_checks.ENCRYPTION_FLAG])))
+        return objects
+
+    def _decode_on_master(
+        self, contents: Mapping[str, bytes], flags: list[str], *, timeout: int, task_vars: dict[str, Any]
+    ) -> dict[str, Any]:
+        topology = _cluster_topology.get_topology(task_vars)
+        host = str(self._task.delegate_to or task_vars["inventory_hostname"])
+        kinds = topology["hosts"][host]["kinds"]
+        if "master" not in kinds:
+            raise RestoreError(f"Nothing was sent to {host}: only a master may see Secrets. Run the task on a master.")
+
+        self._display.display(f"Decoding the objects with a throwaway etcd and API server on {host}")
+        mask = secrets.token_hex(32)
+        key = _x509.make_key("ecdsa-p256")
+        module_args = {
+            "api_server": f"{topology['binaries']['kubernetes']}/kube-apiserver",
+            "contents": json.dumps({path: base64.b64encode(content).decode() for path, content in contents.items()}),
+            "etcd": f"{topology['binaries']['etcd']}/etcd" if "etcd" in kinds else self._send_etcd(host, task_vars),
+            "flags": flags,
+            "mask": mask,
+            "signing_key": _x509.dump_private_key(key).decode() + _x509.dump_public_key(key.public_key()),
+            "timeout": timeout,
+        }
+        answer = self._execute_module(MODULE, module_args=module_args, task_vars=task_vars)
+        if answer.get("failed"):
+            cause = strip_unprintable(str(answer.get("msg")))
+            raise RestoreError(f"Nothing was changed, because {host} cannot decode the objects. {cause}")
+        try:
+            return dict(_mask.remove_mask(answer["masked"], mask))
+        except (KeyError, TypeError, ValueError):
+            raise RestoreError(f"Nothing was changed, because {host} has returned invalid data.") from None
+
+    def _send_etcd(self, host: str, task_vars: dict[str, Any]) -> str:
+        """Lend the etcd binary to a master that is no member, until the task ends. Return its path there."""
+        variables = {**task_vars, **_artifact_settings.evaluate_variables(self._templar, task_vars)}
+        settings = _artifact_settings.build_arguments(self._templar, variables, kinds=["etcd"])
+        architecture = self._low_level_execute_command("uname -m", sudoable=False)["stdout"].strip()
+        settings.update(packages={"etcd": settings["packages"]["etcd"]}, architecture=architecture)
+        wanted, everything = _binaries.expand(settings, {})
+        wanted = tuple(artifact for artifact in wanted if artifact.file == "etcd")
+        resolver = _binaries.build_resolver(self, settings, host=host, check=bool(self._task.check_mode))
+        [binary] = resolver.resolve(wanted, everything=everything, observed={})
+        if not Path(binary.source).is_file():
+            raise RestoreError(
+                f"{host} needs the etcd binary, which check mode does not download. "
+                "Run without --check. That changes nothing until you confirm it."
+            )
+        path = self.remote_path("etcd")
+        self.send(binary.source, to=path)
+        return path
+
+
+def _format_flags(flags: Mapping[str, Any], names: Sequence[str]) -> list[str]:
+    return [f"--{name}={_unit_arguments.format_flag_value(flags[name])}" for name in names if flags.get(name)]
+
+
+def _suggest_snapshots(backups: _backups.BackupLocations, current: Path) -> str:
+    others = [name for name in backups.list_snapshots() if name != current.name]
+    if not others:
+        return "There is no other snapshot."
+    return (
+        f"Choose another snapshot with -e restore_snapshot=snapshots/NAME. "
+        f"The newest ones are {', '.join(reversed(others[-MAX_SHOWN:]))}."
+    )

@@ -1,0 +1,160 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: turns an object of a snapshot into a manifest that can be created again.
+
+Nothing here depends on the running cluster, so a snapshot always gives the same manifests.
+"""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
+from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
+    Manifest,
+    describe,
+    get_key,
+    get_type,
+    list_owners,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools
+
+_KEPT_METADATA = ("name", "namespace", "labels", "annotations", "finalizers", "ownerReferences", "managedFields")
+_RECREATED_BY_OWNER = ("Pod", "ControllerRevision.apps", "EndpointSlice.discovery.k8s.io")
+_RECREATING_OWNERS = {"ReplicaSet.apps": "Deployment.apps", "Job.batch": "CronJob.batch"}
+_JOB_LABELS = ("controller-uid", "batch.kubernetes.io/controller-uid")
+
+
+def is_recreated(saved: Manifest, objects: Mapping[tuple[str, str], Manifest]) -> bool:
+    """Whether a controller makes this object or its successor, so that a copy would be stale or double."""
+    kind, name = get_key(saved)
+    owner_kinds = {get_type(owner) for owner in list_owners(saved)}
+    if kind == "Lease.coordination.k8s.io" or (kind, name) == ("ConfigMap", "kube-root-ca.crt"):
+        return True
+    if owner_kinds == {"Pod"} or _RECREATING_OWNERS.get(kind) in owner_kinds:
+        return True
+    if kind == "Endpoints":
+        service = objects.get(("Service", name))
+        return bool(service and service["spec"].get("selector"))
+    return kind in _RECREATED_BY_OWNER and any(owner.get("controller") for owner in list_owners(saved))
+
+
+def find_reason_to_omit(saved: Manifest) -> str:
+    """Return why an object is restored only if the user names it, or an empty string."""
+    kind = get_type(saved)
+    if "deletionTimestamp" in saved["metadata"]:
+        return "it was being deleted"
+    if kind == "Job.batch" and _has_finished(saved):
+        return "it had finished"
+    if kind == "Pod" and saved["spec"]["restartPolicy"] != "Always":
+        return "it would run a second time"
+    if kind == "Secret" and _lets_nodes_join(saved):
+        return "it lets nodes join, and may have been revoked"
+    return ""
+
+
+def _has_finished(job: Manifest) -> bool:
+    conditions = job["status"].get("conditions", [])
+    return any(entry["type"] in ("Complete", "Failed") and entry["status"] == "True" for entry in conditions)
+
+
+def _lets_nodes_join(secret: Manifest) -> bool:
+    metadata = secret["metadata"]
+    prefixes = ("bootstrap-token-", _pools.get_secret_name(""))
+    return bool(metadata["namespace"] == _pools.NAMESPACE and metadata["name"].startswith(prefixes))
+
+
+def build_manifest(saved: Manifest, *, is_custom: bool) -> tuple[Manifest, list[str]]:
+    """Return the manifest of an object, and what the user has to know about it."""
+    manifest = {"apiVersion": saved["apiVersion"], "kind": saved["kind"], **copy.deepcopy(saved)}
+    metadata = {field: manifest["metadata"][field] for field in _KEPT_METADATA if field in manifest["metadata"]}
+    manifest["metadata"] = metadata
+    for owner in list_owners(manifest):
+        _drop(owner, "uid")
+    managers = [entry for entry in metadata.pop("managedFields", []) if entry.get("subresource") != "status"]
+    if managers:
+        metadata["managedFields"] = managers
+
+    adapt = _ADAPTERS.get(get_type(manifest))
+    note = adapt(manifest) if adapt else None
+    # The status of a custom resource is data, unless it is a subresource. Then the API server ignores it.
+    if not is_custom:
+        _drop(manifest, "status")
+    return manifest, [f"{describe(manifest)} {note}"] if note else []
+
+
+def _drop(mapping: dict[str, Any] | None, *keys: str) -> None:
+    for key in keys:
+        if mapping:
+            mapping.pop(key, None)
+
+
+def _adapt_claim(claim: Manifest) -> None:
+    _drop(
+        claim["metadata"].get("annotations"),
+        "pv.kubernetes.io/bind-completed",
+        "pv.kubernetes.io/bound-by-controller",
+        "volume.kubernetes.io/selected-node",
+    )
+    if claim["spec"].get("volumeName"):
+        # Otherwise it would get today's default class, which its volume does not have.
+        former_class = claim["metadata"].get("annotations", {}).get("volume.beta.kubernetes.io/storage-class", "")
+        claim["spec"].setdefault("storageClassName", former_class)
+
+
+def _adapt_volume(volume: Manifest) -> None:
+    _drop(volume["spec"].get("claimRef"), "uid", "resourceVersion")
+
+
+def _adapt_job(job: Manifest) -> str | None:
+    spec = job["spec"]
+    if not spec.get("manualSelector"):
+        _drop(spec, "selector")
+        _drop(job["metadata"].get("labels"), *_JOB_LABELS)
+        _drop(spec["template"]["metadata"].get("labels"), *_JOB_LABELS)
+    if spec.get("suspend"):
+        return None
+    spec["suspend"] = True
+    return "returns suspended, because it may have done its work. To run it, set spec.suspend to false."
+
+
+def _adapt_pod(pod: Manifest) -> None:
+    _drop(pod["spec"], "ephemeralContainers", "priority", "preemptionPolicy", "overhead")
+    # The scheduler's choice has no field manager.
+    managers = pod["metadata"].get("managedFields", [])
+    if not any("f:nodeName" in entry.get("fieldsV1", {}).get("f:spec", {}) for entry in managers):
+        _drop(pod["spec"], "nodeName")
+
+
+def _adapt_secret(secret: Manifest) -> str | None:
+    if secret.get("type") != _tokens.SECRET_TYPE:
+        return None
+    # The former token names the UID of its ServiceAccount. The controller manager fills in a new one.
+    _drop(secret["metadata"].get("annotations"), "kubernetes.io/service-account.uid")
+    _drop(secret.get("data"), "token", "ca.crt", "namespace")
+    _drop(secret, "immutable")
+    return "returns with a new token. Update the clients that use it."
+
+
+def _note_address(service: Manifest) -> str | None:
+    entries = service["status"].get("loadBalancer", {}).get("ingress", [])
+    addresses = ", ".join(entry.get("ip") or entry.get("hostname", "") for entry in entries)
+    return f"had the external address {addresses}, and may get another one." if addresses else None
+
+
+def _note_pause(deployment: Manifest) -> str | None:
+    return "is paused, and gets no pods until you resume it." if deployment["spec"].get("paused") else None
+
+
+_ADAPTERS: Mapping[str, Callable[[Manifest], str | None]] = {
+    "Deployment.apps": _note_pause,
+    "Job.batch": _adapt_job,
+    "PersistentVolume": _adapt_volume,
+    "PersistentVolumeClaim": _adapt_claim,
+    "Pod": _adapt_pod,
+    "Secret": _adapt_secret,
+    "Service": _note_address,
+}

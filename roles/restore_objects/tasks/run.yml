@@ -1,0 +1,38 @@
+---
+- name: Check that a namespace or an object is named
+  ansible.builtin.assert:
+    that: restore_objects_namespace | length > 0 or __restore_objects_names | length > 0
+    fail_msg: >-
+      Nothing was changed. Name a namespace with -e restore_objects_namespace=NAME. For single objects, add -e restore_objects_names=KIND/NAME.
+    quiet: true
+
+- name: Write the objects of the snapshot as manifests
+  quorate.kubernetes.snapshot_objects:
+    api_server_flags: "{{ hostvars[__restore_objects_master].masters_api_server_flags | default({}) | quorate.kubernetes.as_mapping }}"
+    archive_directory: "{{ pki_archive_directory | default(cluster_topology.directory ~ '/snapshots') }}"
+    archive_passphrase: "{{ pki_archive_passphrase | default(pki_passphrase) | default('') }}"
+    names: "{{ __restore_objects_names }}"
+    namespace: "{{ restore_objects_namespace }}"
+    pki_directory: "{{ __restore_objects_pki_directory }}"
+    pki_passphrase: "{{ pki_passphrase | default('') }}"
+    remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
+    skip_unreadable: "{{ restore_objects_skip_unreadable }}"
+    snapshot: "{{ restore_snapshot | default('latest', true) }}"
+    snapshot_directory: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots', true) }}"
+    timeout: "{{ restore_objects_timeout }}"
+  # Only masters have the API server, and may see Secrets.
+  delegate_to: "{{ __restore_objects_master }}"
+  register: __restore_objects_manifests
+
+- name: Create the missing objects, if that is confirmed
+  quorate.kubernetes.restored_objects:
+    confirmed: "{{ restore_objects_confirmed }}"
+    directory: "{{ __restore_objects_manifests.directory }}"
+    namespace: "{{ restore_objects_namespace }}"
+    pki_directory: "{{ __restore_objects_pki_directory }}"
+    pki_passphrase: "{{ pki_passphrase | default('') }}"
+    # The API server of this master may be down, so use the load balancer.
+    server: "{{ cluster_topology.api.local }}"
+    wait_timeout: "{{ restore_objects_timeout }}"
+  # The certificate of this task may change the whole cluster, so no worker gets it.
+  delegate_to: "{{ __restore_objects_master }}"

@@ -1,0 +1,26 @@
+"""The playbook restore_objects refuses bad input, with played hosts. tests/integration/objects has a real API server."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.bench.played.cluster import Cluster
+
+pytestmark = pytest.mark.long
+
+
+def test_bad_input_reaches_no_master(tmp_path):
+    cluster = Cluster(tmp_path)
+    del cluster.variables["etcd_snapshot_destination"]
+    cluster.add_workers(1)
+    cluster.playbook("site").ok()
+    cluster.playbook("backup").ok()
+    for setting, reason in (
+        ("namespace=", "Name a namespace"),
+        ("names=web", "a kind and a name"),
+        ("namespace=typo", "no namespace typo"),
+    ):
+        run = cluster.playbook("restore_objects", f"--extra-vars=restore_objects_{setting}")
+        assert (run.code, reason in run.output, run.changed) == (2, True, []), run.output
+        assert [module for _host, module, _arguments in run.calls if "objects" in module] == []
+    assert not (cluster.inventory / ".objects").exists()

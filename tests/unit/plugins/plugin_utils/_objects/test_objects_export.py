@@ -1,0 +1,127 @@
+"""Which objects of a snapshot become manifests, and that their files say the same."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
+    RestoreError,
+    StoredName,
+    describe,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _directory, _selection
+
+NAMESPACE = "kube-system"
+DELETING = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
+
+
+def build(kind, name="a", *, version="v1", metadata=None, **fields):
+    return {
+        "apiVersion": version,
+        "kind": kind,
+        "metadata": {"name": name, "namespace": NAMESPACE, **(metadata or {})},
+        **fields,
+    }
+
+
+def owned_by(version, kind):
+    return {"ownerReferences": [{"apiVersion": version, "kind": kind, "name": "owner", "controller": True}]}
+
+
+def export(*objects, names=()):
+    stored = {}
+    for saved in objects:
+        group = saved["apiVersion"].rpartition("/")[0]
+        namespace = "" if saved["kind"] == "Namespace" else NAMESPACE
+        stored[
+            StoredName(group if "." in group else "", f"{saved['kind'].lower()}s", namespace, saved["metadata"]["name"])
+        ] = saved
+    return _selection.Selection(NAMESPACE, names).export(stored)
+
+
+@pytest.mark.parametrize(
+    ("saved", "is_noted"),
+    [
+        (build("Secret", "bootstrap-token-abcdef"), True),
+        (build("ConfigMap", metadata=DELETING), True),
+        (build("Pod", spec={"restartPolicy": "Never"}), True),
+        (build("CiliumEndpoint", version="cilium.io/v2", metadata=owned_by("v1", "Pod")), False),
+        (
+            build("Job", version="batch/v1", metadata=owned_by("batch/v1", "CronJob"), spec={"manualSelector": True}),
+            False,
+        ),
+        (build("Lease", version="coordination.k8s.io/v1"), False),
+    ],
+)
+def test_object_is_left_out_unless_it_is_named(saved, is_noted):
+    manifests, notes = export(saved)
+    assert (manifests, bool(notes)) == ([], is_noted)
+    [manifest], _notes = export(saved, names=[describe(saved)])
+    assert "deletionTimestamp" not in manifest["metadata"]
+
+
+def test_snapshot_from_the_middle_of_the_deletion_is_refused():
+    with pytest.raises(_selection.NotInSnapshotError, match="incomplete"):
+        export(build("Namespace", NAMESPACE, metadata=DELETING))
+
+
+@pytest.mark.parametrize(("fields", "node"), [({"f:nodeName": {}}, "w1"), ({}, None)])
+def test_pod_keeps_only_a_node_that_its_author_chose(fields, node):
+    metadata = {"managedFields": [{"fieldsV1": {"f:spec": fields}}]}
+    [pod], _notes = export(build("Pod", metadata=metadata, spec={"restartPolicy": "Always", "nodeName": "w1"}))
+    assert pod["spec"].get("nodeName") == node
+
+
+@pytest.mark.parametrize(
+    ("name", "message"),
+    [
+        ("gateway/a", "ambiguous.*gateway.one.io/a, gateway.two.io/a"),
+        ("cm/b", "has configmap/b"),
+        ("configmap/c", "has configmap/b"),
+    ],
+)
+def test_wrong_name_gets_suggestions(name, message):
+    with pytest.raises(RestoreError, match=message):
+        export(
+            build("Gateway", version="one.io/v1"),
+            build("Gateway", version="two.io/v1"),
+            build("ConfigMap", "b"),
+            names=[name],
+        )
+
+
+def test_files_give_the_same_objects_back(tmp_path):
+    texts = [
+        "y",
+        "No",
+        "null",
+        "1e3",
+        "0o7",
+        "1_0",
+        "2026-01-01",
+        "=",
+        "<<",
+        "a:",
+        "",
+        " a\n",
+        "\ta\nb",
+        "a \nb",
+        "a\r\n",
+        "a\n\n",
+        "\n",
+        "a\n---\nb",
+        "\0\x85\u2028\ufeff🙂\n",
+        "{{ a }}",
+    ]
+    spec = {"texts": {text: text for text in texts}, "numbers": [2**63 - 1, 1e-9, 0.5, None, True]}
+    manifests = [build("Role", name, spec=spec, last="a\n\n") for name in ("A:b", "a-b", "a:b", "x" * 253)]
+    _directory.write(tmp_path / "shop", manifests, [])
+    found = _directory.read_manifests(tmp_path / "shop", namespace=NAMESPACE)
+    assert sorted(found, key=describe) == manifests
+
+
+@pytest.mark.parametrize("metadata", [{"namespace": "other"}, {"ownerReferences": [{"name": "a"}]}])
+def test_wrong_edit_names_its_file(tmp_path, metadata):
+    _directory.write(tmp_path / "shop", [build("Secret", metadata=metadata)], [])
+    with pytest.raises(RestoreError, match=r"secret_a\.yml"):
+        _directory.read_manifests(tmp_path / "shop", namespace=NAMESPACE)
