@@ -27,7 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _x509,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority_apply import AuthorityStep
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
 
 NO_PKI = "{directory} has no keys. Correct pki_directory, or run site for a new cluster."
@@ -86,6 +86,7 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused(f"No passphrase was changed. {error}") from error
         if not self._task.check_mode:
             self._apply(steps)
+            _record_change(arguments["pki_directory"])
         plan = [step.description for step in steps]
         return {"changed": bool(plan), "plan": plan, "diff": _diff.format_plan(plan)}
 
@@ -107,7 +108,7 @@ class ActionModule(_base.LocalAction):
             if steps or storage_steps:
                 # With this one write, all control nodes need the new passphrases, and can fetch the keys with them.
                 steps.append(AuthorityStep(f"send the keys to {state.storage.path}", state.send))
-            steps += storage_steps
+            steps += _plan_renames(state.storage) + storage_steps
         steps += self._plan_archives(change, local_archives)
         if not steps and not former:
             raise _base.Refused(NOTHING_TO_DO)
@@ -186,6 +187,23 @@ def _open_storage(arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> _s
         raise _base.Refused(NOT_CONFIRMED.format(directory=arguments["pki_directory"]))
     state = _remote_state.build_state(topology, arguments)
     return dataclasses.replace(state, other_passphrases=[*arguments["former_passphrases"], arguments["pki_passphrase"]])
+
+
+def _plan_renames(storage: _client.BackupStorage) -> list[AuthorityStep]:
+    return [
+        AuthorityStep(f"finish the upload of {name} to {storage.path}", partial(storage.finish_upload, name))
+        for name in _state.find_half_replaced(storage.list_files())
+    ]
+
+
+def _record_change(directory: str) -> None:
+    """Let the cluster know, so that no copy of pki from before this change begins a rotation."""
+    changes = _passphrases.list_change_ids(_archive.read_directory(directory))
+    with _memory.edit() as memory:
+        recorded = memory.document.passphrases
+        if changes and changes[-1] != recorded["change"]:
+            status = _document.PassphraseStatus(number=recorded["number"] + 1, change=changes[-1])
+            memory.document = dataclasses.replace(memory.document, passphrases=status)
 
 
 def _read_stored_archives(storage: _client.BackupStorage) -> list[_Archive]:

@@ -17,11 +17,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _archive,
     _authority,
     _authority_apply,
     _folder_owners,
     _foreign_certificates,
     _host_files,
+    _passphrases,
     _rotation,
     _rotation_progress,
     _rotation_repair,
@@ -50,6 +52,11 @@ NOT_CROSS_SIGNED = (
     "or its key is not here. Clients that trust only the old CA would reject the API servers. Restart all "
     "workloads that use the API, write new kubeconfigs for all users, and run this playbook again with -e "
     "rotate_ignore_outdated_clients=true"
+)
+
+FORMER_PASSPHRASES = (
+    "Nothing was changed, because {directory} is from before the last change of the passphrases, so new keys could be "
+    "stored with a former one. Update the inventory. Then get the current directory, or run rotate_passphrases here."
 )
 
 RENEW_TOKENS = (
@@ -114,7 +121,9 @@ class ActionModule(_base.LocalAction):
                 task_vars["hostvars"], topology["hosts"], "rotate_tokens", key="secrets"
             )
             key_age = _compute_signing_key_age(observed.values())
-            postponed, token_warnings = _check_old_tokens(tokens, seconds=arguments["token_seconds"], age=key_age)
+            postponed, token_warnings = _check_old_tokens(
+                tokens, seconds=arguments["token_seconds"], age=key_age, everything=arguments["everything"]
+            )
             warnings += token_warnings
             if postponed:
                 due = [name for name in due if name != _rotation.SERVICE_ACCOUNT]
@@ -185,6 +194,9 @@ def _check_directory(
     _foreign_certificates.refuse(store, certificates)
     _folder_owners.check_authorities(store, task_vars, observed)
     _workspace.refuse(store.directory, task_vars, allowed=allow_workspace)
+    last_change = _memory.read().document.passphrases["change"]
+    if last_change and last_change not in _passphrases.list_change_ids(_archive.read_directory(store.directory)):
+        raise _authority.AuthorityError(FORMER_PASSPHRASES.format(directory=store.directory))
 
 
 def _select_existing(store: _authority.AuthorityStore, names: Iterable[str]) -> list[str]:
@@ -281,13 +293,16 @@ def _compute_signing_key_age(observations: Iterable[Observation]) -> float:
     return time.time() - max(change_times, default=time.time())
 
 
-def _check_old_tokens(tokens: Mapping[str, Any], *, seconds: float, age: float) -> tuple[str, list[str]]:
+def _check_old_tokens(
+    tokens: Mapping[str, Any], *, seconds: float, age: float, everything: bool
+) -> tuple[str, list[str]]:
     """Return why the old key for tokens is kept, and the warnings if it is not.
 
     Args:
         tokens: the result of the module service_account_tokens_info.
         seconds: how long the old key is accepted at least. 0 drops it in any case.
         age: seconds since it signed the last token.
+        everything: whether to fail if it is kept, because all old CAs and keys have to be dropped together.
     """
     secrets = tokens.get("secrets", [])
     if seconds <= 0:
@@ -302,7 +317,16 @@ def _check_old_tokens(tokens: Mapping[str, Any], *, seconds: float, age: float) 
             _explain_missing_result("which tokens it signed", "service_account_tokens_info", "rotate_tokens")
         )
     lifetime = max(seconds, tokens.get("seconds", 0))
-    return _explain_postponement(lifetime - age, secrets), []
+    reason = _explain_postponement(lifetime - age, secrets)
+    if not reason:
+        return "", []
+    at_once = "To refuse it at once, add -e rotate_token_seconds=0"
+    if everything:
+        raise _authority.AuthorityError(
+            f"No old CA or key was dropped. {reason} After that, run the same command again. {at_once}"
+        )
+    finish = "After that, run the playbook rotate_keys with -e rotate_only=service_account, which refuses the old key."
+    return f"{reason} {finish} {at_once}", []
 
 
 def _explain_postponement(seconds: float, secrets: Iterable[str]) -> str:
@@ -324,9 +348,7 @@ def _explain_postponement(seconds: float, secrets: Iterable[str]) -> str:
     if not reasons:
         return ""
     return (
-        f"The old service account signing key is still accepted, because {', and '.join(reasons)}. "
-        f"{' '.join(advice)} After that, run the playbook rotate_keys with -e rotate_only=service_account, which "
-        "refuses the old key. To refuse it at once, add -e rotate_token_seconds=0"
+        f"The old service account signing key is still accepted, because {', and '.join(reasons)}. {' '.join(advice)}"
     )
 
 

@@ -50,6 +50,7 @@ options:
   everything:
     description:
       - With O(stage=add), fail if O(names) lacks a CA or key, or if the rotation of only some of them has begun.
+      - With O(stage=drop), fail instead of keeping only the old key for tokens.
     type: bool
     default: false
   ignore_outdated_clients:

@@ -180,10 +180,13 @@ class Targets:
         for name, port, path in (("API", self.admin.port, "/api"), ("kubelet", 10250, "/pods")):
             if self._request(port, path, context, {"X-Remote-User": "former-administrator"}) != 401:
                 yield name
-        # etcd refuses a certificate in the handshake. A closed port is still an error.
-        with contextlib.suppress(ssl.SSLError, ConnectionResetError, BrokenPipeError):
+        try:
             self._request(2379, "/version", context, {})
-            yield "etcd"
+        except ConnectionRefusedError:
+            raise
+        except (ssl.SSLError, ConnectionError):
+            return  # etcd refuses a certificate in the handshake.
+        yield "etcd"
 
     def _request(self, port: int, path: str, context: ssl.SSLContext, headers: dict[str, str]) -> int:
         return Api(server=f"https://{self.admin.host}:{port}", context=context).request(path, headers=headers).status

@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import base64
+import json
 import os
 import shutil
 from pathlib import Path
 
 import pytest
+from ansible.parsing.vault import VaultLib, VaultSecret
 
 from lab import paths, platform
 from lab.cloud import Cloud
 from lab.podman import Lab
 from tests.cluster.api import KubeconfigApi
 from tests.cluster.checkout_secrets import CheckoutSecrets, Targets, read_files
+from tests.cluster.playbook import assert_unchanged
 from tests.cluster.pools import Pools
 from tests.cluster.secrets import TEST_SECRET, search_files, search_patterns
 from tests.cluster.wait import wait_until
@@ -105,6 +108,14 @@ def test_team_changes_the_passphrases():
     stored = read_files(STORAGE)
     assert "update your inventory" in run(COLLEAGUE, "backup", fails=True).flat_output
     assert read_files(STORAGE) == stored
+
+
+def test_repetition_with_values_from_ansible_vault_changes_nothing():
+    (WORK / "vault-password").write_text(TEST_SECRET)
+    vault = VaultLib([("default", VaultSecret(TEST_SECRET.encode()))])
+    items = [f"!vault {json.dumps(vault.encrypt(value).decode())}" for value in OLD_PASSPHRASES.values()]
+    (WORK / "former.yml").write_text(f"rotate_former_passphrases: [{', '.join(items)}]")
+    assert_unchanged(run(TEAM, "rotate_passphrases -e @../former.yml --vault-password-file=../vault-password"))
 
 
 def test_team_replaces_all_keys_and_keeps_its_pool(pools):

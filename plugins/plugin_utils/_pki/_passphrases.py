@@ -38,6 +38,11 @@ def is_retired(passphrase: str, files: Files) -> bool:
     return any(line == _hash(passphrase, salt=line.partition(":")[0]) for line in _list_retired(files))
 
 
+def list_change_ids(files: Files) -> list[str]:
+    """Return the salts of the retired passphrases, the oldest first. They identify a change, and reveal nothing."""
+    return [line.partition(":")[0] for line in _list_retired(files)]
+
+
 def _list_retired(files: Files) -> list[str]:
     return _local.decode_text(files.get(_authority.RETIRED_PASSPHRASES, b"")).split()
 

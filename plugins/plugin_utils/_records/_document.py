@@ -27,6 +27,13 @@ class RotationStatus(TypedDict):
     stages: Mapping[str, Mapping[str, str]]
 
 
+class PassphraseStatus(TypedDict):
+    """The ID of the last C(change) of the passphrases, and a C(number) that grows with each one."""
+
+    number: int
+    change: str
+
+
 class BackupStatus(TypedDict):
     """The C(time) of the last good backup, and whether it includes the C(keys)."""
 
@@ -56,6 +63,7 @@ class Document:
     rotation: RotationStatus = dataclasses.field(default_factory=lambda: RotationStatus(number=0, stages={}))
     backup: BackupStatus = dataclasses.field(default_factory=lambda: BackupStatus(time=0, keys=False))
     drill: DrillStatus = dataclasses.field(default_factory=lambda: DrillStatus(time=0, snapshot="", begun=0))
+    passphrases: PassphraseStatus = dataclasses.field(default_factory=lambda: PassphraseStatus(number=0, change=""))
 
 
 def merge(*documents: Document) -> Document:
@@ -68,7 +76,10 @@ def merge(*documents: Document) -> Document:
     backup = max(documents, key=lambda document: document.backup["time"]).backup
     drill = max(documents, key=lambda document: document.drill["time"]).drill
     last_begun = max(document.drill["begun"] for document in documents)
-    return Document(records=records, rotation=rotation, backup=backup, drill={**drill, "begun": last_begun})
+    passphrases = max(documents, key=lambda document: document.passphrases["number"]).passphrases
+    return Document(
+        records=records, rotation=rotation, backup=backup, drill={**drill, "begun": last_begun}, passphrases=passphrases
+    )
 
 
 def with_drill_begun(document: Document, *, now: int) -> Document:

@@ -106,8 +106,11 @@ class BackupStorage:
             with contextlib.suppress(StorageError):
                 self._run("deletefile", partial)
             raise
-        # A file of this name may have the same size. rclone deletes it first, so the partial one stays after a failure.
-        self._run("moveto", "--ignore-times", partial, self._locate(name))
+        self.finish_upload(name)
+
+    def finish_upload(self, name: str) -> None:
+        """Give a verified file its final name. rclone first deletes a file of that name, so this one stays on failure."""
+        self._run("moveto", "--ignore-times", self._locate(name + PARTIAL_SUFFIX), self._locate(name))
 
     def write(self, name: str, content: bytes) -> None:
         with tempfile.NamedTemporaryFile() as file:

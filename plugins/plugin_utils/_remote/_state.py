@@ -91,6 +91,17 @@ def _find_newest_archive(names: list[str]) -> str:
     return max(filter(ARCHIVE_NAME.fullmatch, names), default="")
 
 
+def find_half_replaced(names: list[str]) -> list[str]:
+    """Return the archives that were deleted for their new content, which still has its partial name.
+
+    Only these leave a gap in the numbers. The number of a new archive whose upload has failed is used again.
+    """
+    numbers = {match[1] for match in map(ARCHIVE_NAME.fullmatch, names) if match}
+    highest = max(numbers, default="")
+    matches = [ARCHIVE_NAME.fullmatch(name.removesuffix(_client.PARTIAL_SUFFIX)) for name in names]
+    return [match[0] for match in matches if match and match[1] < highest and match[1] not in numbers]
+
+
 @dataclasses.dataclass(frozen=True)
 class State:
     """The CAs, keys and records of a cluster on this control node, which can be fetched and sent.

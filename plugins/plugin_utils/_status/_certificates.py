@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority_apply, _rotation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     BROKEN,
@@ -112,10 +112,19 @@ def check_keys(facts: ClusterFacts) -> Iterator[StatusFinding]:
             yield StatusFinding(BROKEN, KEYS, what, format_playbook(facts, "site"), tuple(digests))
 
 
+def _is_rotating_everything(facts: ClusterFacts) -> bool:
+    others = set(_rotation.ALL_NAMES).difference(facts.rotations)
+    if _pki_model.POOLS not in facts.authorities:
+        others -= {_pki_model.POOLS, _rotation.POOL_TOKENS}
+    return not others
+
+
 def _report_rotation(
     facts: ClusterFacts, names: Sequence[str], *, category: str, playbook: str
 ) -> Iterator[StatusFinding]:
     if names and not facts.is_outdated(KEY_KINDS):
         what = f"the rotation of {', '.join(names)} has not ended"
         command = format_playbook(facts, playbook, f"-e rotate_only={','.join(names)}")
+        if _is_rotating_everything(facts):
+            command = format_playbook(facts, "rotate_all")
         yield StatusFinding(WARNING, category, what, command)

@@ -8,3 +8,6 @@
     former_passphrases: "{{ rotate_former_passphrases | default([]) | quorate.kubernetes.as_list }}"
     settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
     allow_workspace: "{{ pki_allow_workspace }}"
+
+- name: Record the change in the cluster
+  quorate.kubernetes.cluster_records:

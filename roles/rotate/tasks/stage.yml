@@ -48,6 +48,7 @@
     stage: "{{ __rotate_stage }}"
     accept_downtime: "{{ rotate_accept_downtime }}"
     ignore_outdated_clients: "{{ rotate_ignore_outdated_clients }}"
+    everything: "{{ __rotate_everything }}"
     token_seconds: "{{ rotate_token_seconds }}"
     pki_directory: "{{ rotate_pki_directory }}"
     passphrase: "{{ rotate_pki_passphrase }}"

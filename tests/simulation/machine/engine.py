@@ -101,7 +101,8 @@ class Machine:
         storage = self.cluster.storage
         if step.verb == "copy_archive":
             archives = sorted(name for name in storage.files if name.endswith(".vault"))
-            storage.files[f"state/{len(archives) + 1:06}-20260101T000000Z-0.vault"] = storage.files[archives[0]]
+            number = 1 + sum(name.startswith("state/") for name in storage.files)
+            storage.files[f"state/{number:06}-20260101T000000Z-0.vault"] = storage.files[archives[0]]
         else:
             storage.is_up = {"start": True, "stop": False}[step.verb]
 

@@ -57,6 +57,7 @@ class Oracle:
         # The passphrase to which a checkout has changed, and the one at the creation of each key.
         self._changed_passphrases: dict[str, str] = {}
         self._passphrases_of_keys: dict[str, str] = {}
+        self._retired: set[bytes] = set()
 
     def note_event(self, step: Step) -> None:
         """Take note of a step that is no run."""
@@ -108,6 +109,7 @@ class Oracle:
         self._check_backups()
         self._check_keys_were_kept()
         self._check_passphrases_of_keys()
+        self._retired |= _list_retired(self._checkout)
         if ending == FINISHED and step.verb == "rotate_passphrases":
             self._check_passphrase_was_changed()
         if ending == FINISHED and step.verb == "rotate_all":
@@ -151,7 +153,14 @@ class Oracle:
             return False
         if self._was_killed:
             return step.command == last.command
-        if step.verb == "rotate_all" and (self._was_rotating or step.value("rotate_only")):
+        has_retired_passphrase = int(self._checkout.inventory.passphrase) <= len(_list_retired(self._checkout))
+        if has_retired_passphrase and step.verb != "site":
+            return False
+        if step.verb == "rotate_passphrases" and not self._retired:
+            return False
+        if step.verb == "rotate_all" and (self._was_rotating or step.command[1:] != ("rotate_token_seconds=0",)):
+            return False
+        if step.verb.startswith("rotate") and not self._retired <= _list_retired(self._checkout):
             return False
         # The others have further needs, such as the key of a CA, a snapshot, or all workers in the inventory.
         if step.verb == "site":
@@ -253,6 +262,8 @@ class Oracle:
         self._changed_passphrases[self._step.subject] = passphrase
         if any(model.read_passphrase(archive) != passphrase for archive in self._list_all_archives()):
             self._report(9, "an archive still has an earlier passphrase")
+        if any(name.endswith(".part") for name in self._cluster.storage.files):
+            self._report(9, "an archive has not got its name back")
 
     def _check_passphrases_of_keys(self) -> None:
         for key in _list_secret_keys(self._checkout.pki):
@@ -264,7 +275,7 @@ class Oracle:
                     self._report(9, f"{key} is in an archive with a passphrase that was replaced before it existed")
 
     def _check_all_was_replaced(self) -> None:
-        if self._was_rotating or self._step.value("rotate_until") or self._step.value("rotate_token_seconds") != "0":
+        if self._was_rotating or self._step.value("rotate_until"):
             return
         for master in self._cluster.masters:
             for item in self._list_trusted(master) & self._trusted_before[master.name]:
@@ -276,7 +287,11 @@ class Oracle:
         return local + self._list_stored_archives()
 
     def _list_stored_archives(self) -> list[bytes]:
-        return [content for name, content in self._cluster.storage.files.items() if name.endswith(".vault")]
+        return [content for name, content in self._cluster.storage.files.items() if name.startswith("state/")]
+
+
+def _list_retired(checkout: model.Checkout) -> set[bytes]:
+    return set(checkout.pki.get("retired-passphrases.txt", b"").split())
 
 
 def _is_rotating(master: model.Host) -> bool:

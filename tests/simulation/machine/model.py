@@ -169,9 +169,15 @@ class Storage:
 
     def write(self, name: str, content: bytes) -> None:
         is_new = name not in self._connect()
-        self.files[name] = content
-        if is_new and name.endswith(".vault"):
+        self.files[f"{name}.part"] = content
+        if not is_new:
+            self.delete(name)
+        elif name.endswith(".vault"):
             self.last_sent_archive = content
+        self.finish_upload(name)
+
+    def finish_upload(self, name: str) -> None:
+        self.files[name] = self._connect().pop(f"{name}.part")
         self._after_write()
 
     def delete(self, name: str) -> None:

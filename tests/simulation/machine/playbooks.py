@@ -108,6 +108,7 @@ def rotate_passphrases(run: Run) -> None:
         former_passphrases=run.former_passphrases,
         allow_workspace=True,
     )
+    run.call(cluster_records)
     _unlock(run)
 
 

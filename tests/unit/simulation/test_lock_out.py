@@ -40,6 +40,9 @@ def has_first_token(machine):
         (f"{REMOTE}; m1: empty; {CHANGE}", "No master has confirmed"),
         (f"{LOCAL}; m1: empty; {CHANGE}; anna: restore restore_snapshot=first", ""),
         (NEW_KEYS_WITH_OLD_PASSPHRASE, "has retired"),
+        (f"{LOCAL}; {CHANGE}; bert: site; bert: rotate_keys", "before the last change of the passphrases"),
+        (f"{LOCAL}; {CHANGE}; bert: set passphrase=2; bert: rotate_passphrases; bert: rotate_keys", ""),
+        (f"{LOCAL}; anna: rotate_all", "No old CA or key was dropped"),
         (f"{LOCAL}; {TOKENS}; bert: site", "lacks the CA or the token key"),
         (f"{LOCAL}; {TOKENS} rotate_until=add; bert: copy anna; {TOKENS}; bert: site", "lacks the CA or the token key"),
         (f"{REMOTE}; {TOKENS}; anna: copy_pki bert; anna: site", ""),
@@ -62,6 +65,7 @@ def test_last_run_works_or_says_why_not(text, refusal):
         ("anna: rotate_ca; anna: rotate_keys", True),
         (f"{TOKENS} rotate_until=use", True),
         (TOKENS, False),
+        (f"anna: rotate_all; {ALL}", False),
         (f"{CHANGE}; {ALL}; m1: empty; anna: restore restore_snapshot=first", False),
     ],
 )

@@ -364,6 +364,13 @@ def test_what_could_not_be_checked_is_not_healthy() -> None:
     assert (states["etcd"], states["nodes"], states["api"]) == ("broken", "broken", "healthy")
 
 
+def test_rotation_of_everything_is_continued_as_a_whole() -> None:
+    findings = _findings.run_checks(
+        facts(rotations=("kubernetes", "etcd", "front_proxy", "encryption", "service_account"))
+    )
+    assert {finding.command.split()[-1] for finding in findings} == {"quorate.kubernetes.rotate_all"}
+
+
 def test_members_with_a_dropped_ca_lead_to_rotate_ca_and_not_to_a_lost_quorum() -> None:
     cut_off = _rotation_repair.CutOffProcesses(
         "etcd", mock.Mock(), {"etcd": list(MASTERS), "kube-apiserver": list(MASTERS)}
