@@ -79,7 +79,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
 def find_warnings(inventory: Inventory) -> Iterator[str]:
     """Warn of fixed addresses of Traefik outside the ranges of MetalLB.
 
-    They are no errors, because an IPAddressPool of the user may have them.
+    They are not errors, because an IPAddressPool of the user may have them.
     """
     if not inventory.masters or not inventory.get_variable(inventory.masters[0], "addons_ingress", False):
         return

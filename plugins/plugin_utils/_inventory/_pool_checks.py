@@ -80,7 +80,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
 def find_warnings(inventory: Inventory) -> Iterator[str]:
     """Warn about networks that a firewall would block.
 
-    They are no errors, because rules of the user may accept them.
+    They are not errors, because rules of the user may accept them.
     """
     peers = {f"the pool {name}": parse_ipv4_network(text) for name, text in get_networks(inventory).items()}
     if not peers:

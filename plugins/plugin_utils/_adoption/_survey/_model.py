@@ -153,7 +153,7 @@ class Proposal:
     """The result of a survey.
 
     Attributes:
-        cluster: None if the hosts are no kubeadm cluster that can be described.
+        cluster: None if the hosts are not a kubeadm cluster that can be described.
         variables: the imported settings of each host, by its proposed name.
         notes: all other findings, each with its hosts. Those of the whole cluster have no hosts.
     """
