@@ -6,7 +6,7 @@
 # Manual: docs/restore-objects.md
 - name: Check the inventory, take the run lock, and read the records
   import_playbook: stages/begin.yml
-  vars: {__cluster_needs: hosts, __cluster_purpose: upkeep}
+  vars: {__cluster_needs: masters, __cluster_purpose: upkeep}
 
 - name: Find a master that can read the snapshot
   import_playbook: stages/reachable_master.yml

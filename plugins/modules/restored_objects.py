@@ -78,7 +78,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _object_text
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import _apply, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, RestoreError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, RestoreError, describe
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
@@ -131,15 +131,22 @@ class RestoredObjects:
     def _make_plan(self) -> _plan.Plan:
         return _plan.Planner(self._manifests, self._restorer.observe()).plan()
 
+    def _make_valid_plan(self) -> _plan.Plan:
+        plan = self._make_plan()
+        if plan.problems:
+            raise RestoreError(" ".join(plan.problems))
+        return plan
+
     def _try_steps(self) -> list[str]:
         """Take the remaining steps, and return what there is to wait for."""
         try:
-            plan = self._make_plan()
-            if plan.problems:
-                raise RestoreError(" ".join(plan.problems))
+            plan = self._make_valid_plan()
             if plan.list_steps():
                 self._notes += [note for note in plan.notes if note not in self._notes]
             self._restorer.apply(plan)
+            missing = [describe(manifest) for manifest in self._make_valid_plan().create]
+            if missing:
+                raise RestoreError(f"Something has deleted these objects again: {', '.join(missing)}.")
             return self._restorer.list_unbound_claims()
         except _client.KubernetesError as error:
             # The pods of a webhook may be among the restored objects. After a conflict, the next plan differs.

@@ -367,7 +367,7 @@ def test_one_secret_returns_from_the_backup_storage_and_from_before_the_rotation
     preview = assert_unchanged(run_playbook("restore_objects", "-e", selection, inventory=inventory))
     # As in a pipeline, whose second job has a fresh checkout.
     shutil.rmtree(inventory / ".objects")
-    run(inventory, "restore_objects", "--limit", WORKER, "-e", selection, "-e", read_objects_confirmation(preview))
+    run(inventory, "restore_objects", "--limit", "m2", "-e", selection, "-e", read_objects_confirmation(preview))
     assert_secret_has_current_key(api, inventory)
 
 

@@ -14,7 +14,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
     MANAGER,
     Manifest,
-    RestoreError,
     describe,
     get_key,
     get_owner_key,
@@ -132,7 +131,7 @@ class Restorer:
             try:
                 live = self._client.get(self._locate(manifest))
                 if live is None:
-                    raise RestoreError(f"{describe(manifest)} was created, but a controller has deleted it again.")
+                    return  # The next plan shows that it is missing.
                 all_owners = _plan.merge_owners(live, owners)
                 if all_owners != list_owners(live):
                     live = self._patch(live, {"metadata": {"ownerReferences": all_owners}})

@@ -124,12 +124,7 @@ class Planner:
             self._plan_binding(self._live[key], live_claim or claim)
             if saved_volume and is_unfinished(self._live[key]):
                 self._plan.finish.append(saved_volume)
-        elif saved_volume and _is_retained(saved_volume):
-            self._plan.notes.append(
-                f"The volume {name} of {describe(claim)} was deleted, and is created again. "
-                "Check that its storage still has the data."
-            )
-        else:
+        elif not saved_volume or not _is_retained(saved_volume):
             self._manifests.pop(key, None)
             self._plan.lost_volumes.append(name)
             del claim["spec"]["volumeName"]
@@ -173,7 +168,9 @@ class Planner:
 
     def _plan_object(self, manifest: Manifest) -> None:
         live = self._live.get(get_key(manifest))
-        if live is None or self._is_placeholder(live):
+        if live is None and get_type(manifest) == VOLUME:
+            self._plan_deleted_volume(manifest)
+        elif live is None or self._is_placeholder(live):
             if get_type(manifest) == "Service":
                 self._drop_taken_addresses(manifest)
             self._note_missing_owners(manifest)
@@ -184,6 +181,14 @@ class Planner:
             content = {field: value for field, value in manifest.items() if field not in ("metadata", "status")}
             if not _manifests_plan.contains(live, content):
                 self._plan.notes.append(f"{describe(manifest)} exists with other content, and stays as it is.")
+
+    def _plan_deleted_volume(self, volume: Manifest) -> None:
+        if _is_retained(volume):
+            self._plan.create.append(volume)
+            outcome = "and is created again. Check that its storage still has the data."
+        else:
+            outcome = "and is left out. If its storage still exists, set the policy Retain in its manifest."
+        self._plan.notes.append(f"{describe(volume)} was deleted, {outcome}")
 
     def _is_placeholder(self, live: Manifest) -> bool:
         """Whether Kubernetes has put this object into a namespace that an interrupted run has created."""

@@ -79,6 +79,9 @@ def read_manifests(directory: Path, *, namespace: str, loader: Any = None) -> li
     """Read the manifests, which the user may have edited. C(loader) decrypts those in Ansible Vault."""
     result = _reader.read(_reader.ManifestInput(files=[str(directory)]), loader=loader)
     for manifest in result.objects:
+        if get_type(manifest) == "PersistentVolumeClaim":
+            # The plan compares it with the claim of the volume.
+            manifest["metadata"].setdefault("namespace", namespace)
         if manifest["metadata"].get("namespace", namespace) != namespace:
             problem = f"{describe(manifest)} is not in restore_objects_namespace"
             result.add_problem(manifest.place, problem, "Objects return only to their own namespace")

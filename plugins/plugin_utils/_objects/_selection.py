@@ -23,6 +23,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _export
 
 MAX_SUGGESTIONS = 10
+_WORKLOADS = (
+    "CronJob.batch",
+    "DaemonSet.apps",
+    "Deployment.apps",
+    "Job.batch",
+    "Pod",
+    "ReplicaSet.apps",
+    "ReplicationController",
+    "StatefulSet.apps",
+)
 
 
 class NotInSnapshotError(RestoreError):
@@ -64,7 +74,9 @@ class Selection:
         by_key = {get_key(saved): saved for saved in objects.values()}
         chosen = {get_key(saved): saved for saved in (*namespaces, *named)}
         notes = []
-        for saved in _find_dependents(named, contents) if named else contents:
+        if named:
+            contents = _find_related(named, contents)
+        for saved in contents:
             if _export.is_recreated(saved, by_key):
                 continue
             reason = _export.find_reason_to_omit(saved)
@@ -117,6 +129,33 @@ def _list_spellings(stored: StoredName, saved: Manifest) -> set[str]:
 def _format_names(objects: Sequence[Manifest]) -> str:
     names = sorted(f"{get_type(saved).lower()}/{saved['metadata']['name']}" for saved in objects)
     return ", ".join(names[:MAX_SUGGESTIONS]) + (" and more" if len(names) > MAX_SUGGESTIONS else "")
+
+
+def _find_related(named: Sequence[Manifest], contents: Sequence[Manifest]) -> list[Manifest]:
+    """Return what the named objects own, and what they or their dependents need."""
+    dependents = _find_dependents(named, contents)
+    users = [*named, *dependents]
+    known = {get_key(saved) for saved in users}
+    others = [saved for saved in contents if get_key(saved) not in known]
+    return dependents + [saved for saved in others if any(_needs(user, saved) for user in users)]
+
+
+def _needs(user: Manifest, other: Manifest) -> bool:
+    """Whether it is a PVC of a workload, or the ServiceAccount without which Kubernetes deletes a token Secret."""
+    kind, name = get_key(other)
+    if kind == "ServiceAccount":
+        return bool(user["metadata"].get("annotations", {}).get("kubernetes.io/service-account.name") == name)
+    if kind != "PersistentVolumeClaim" or get_type(user) not in _WORKLOADS:
+        return False
+    spec = user["spec"]
+    for template in spec.get("volumeClaimTemplates", []):
+        prefix, _dash, ordinal = name.rpartition("-")
+        if prefix == f"{template['metadata']['name']}-{user['metadata']['name']}" and ordinal.isdigit():
+            return True
+    for field in ("jobTemplate", "template"):
+        if field in spec:
+            spec = spec[field]["spec"]
+    return any(volume.get("persistentVolumeClaim", {}).get("claimName") == name for volume in spec.get("volumes", []))
 
 
 def _find_dependents(owners: Sequence[Manifest], candidates: Sequence[Manifest]) -> list[Manifest]:

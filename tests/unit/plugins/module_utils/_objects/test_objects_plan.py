@@ -53,6 +53,12 @@ def test_lost_volumes_stay_the_same_while_the_restore_goes_on():
     assert [plan([claim()], live).lost_volumes for live in ([], [claim("")], [claim("empty")])] == [["disk"]] * 3
 
 
+@pytest.mark.parametrize(("policy", "count"), [("Retain", 1), ("Delete", 0)])
+def test_deleted_volume_without_its_claim_returns_only_if_it_was_retained(policy, count):
+    result = plan([build("PersistentVolume", "disk", spec={"persistentVolumeReclaimPolicy": policy})], [])
+    assert (len(result.create), len(result.notes)) == (count, 1)
+
+
 def revision(name, content="saved"):
     return build(
         "Secret",

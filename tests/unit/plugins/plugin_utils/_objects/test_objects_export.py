@@ -60,6 +60,27 @@ def test_object_is_left_out_unless_it_is_named(saved, is_noted):
     assert "deletionTimestamp" not in manifest["metadata"]
 
 
+WITH_CLAIM = {"template": {"spec": {"volumes": [{"emptyDir": {}}, {"persistentVolumeClaim": {"claimName": "files"}}]}}}
+
+
+@pytest.mark.parametrize(
+    ("saved", "needed"),
+    [
+        (build("Deployment", version="apps/v1", spec=WITH_CLAIM), "files"),
+        (build("CronJob", version="batch/v1", spec={"jobTemplate": {"spec": WITH_CLAIM}}), "files"),
+        (
+            build("StatefulSet", version="apps/v1", spec={"volumeClaimTemplates": [{"metadata": {"name": "data"}}]}),
+            "data-a-0",
+        ),
+        (build("Secret", metadata={"annotations": {"kubernetes.io/service-account.name": "robot"}}), "robot"),
+    ],
+)
+def test_named_object_brings_what_it_needs(saved, needed):
+    claims = [build("PersistentVolumeClaim", name, spec={}) for name in ("files", "data-a-0", "data-a-b-0")]
+    manifests, _notes = export(saved, *claims, build("ServiceAccount", "robot"), names=[describe(saved)])
+    assert {manifest["metadata"]["name"] for manifest in manifests} == {"a", needed}
+
+
 def test_snapshot_from_the_middle_of_the_deletion_is_refused():
     with pytest.raises(_selection.NotInSnapshotError, match="incomplete"):
         export(build("Namespace", NAMESPACE, metadata=DELETING))
