@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
     _survivors,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._recovery_plan import MemberData
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._recovery_plan import Backup, MemberData
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _folder_owners
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
 
@@ -70,7 +70,8 @@ class ActionModule(_base.LocalAction):
                 raise _base.Refused(_snapshot_files.explain_unsafe_directory(directory))
             path = self._save(path, directory, keep=arguments["keep"], task_vars=task_vars)
             result.update(changed=True, fetched={} if self._task.check_mode else {"path": path})
-        return {**result, "host": newest.host, "path": path, "notes": [*notes, _recovery_plan.describe_loss(newest)]}
+        notes.append(_recovery_plan.describe_loss(newest, members))
+        return {**result, "host": newest.host, "path": path, "notes": notes}
 
     def _save(self, path: str, directory: str, *, keep: int, task_vars: dict[str, Any]) -> str:
         """Put the snapshot beside the others. Return its path, which check mode leaves as it is."""
@@ -89,7 +90,7 @@ class ActionModule(_base.LocalAction):
         return saved
 
 
-def _choose(members: Sequence[MemberData], backups: Mapping[str, int], *, named: Sequence[str]) -> MemberData:
+def _choose(members: Sequence[MemberData], backups: Sequence[Backup], *, named: Sequence[str]) -> MemberData:
     if named:
         return _recovery_plan.choose_newest([member for member in members if member.host in named])
     newest = _recovery_plan.choose_newest(members)
@@ -99,12 +100,12 @@ def _choose(members: Sequence[MemberData], backups: Mapping[str, int], *, named:
 
 def _read_backups(
     directory: str, topology: _cluster_topology.Topology, *, settings: Mapping[str, Any]
-) -> tuple[dict[str, int], list[str]]:
-    """Return the revisions of the latest backups by their value of restore_snapshot, and a line about each.
+) -> tuple[list[Backup], list[str]]:
+    """Return the latest backups of the control node and the backup storage, and a line about each.
 
     A backup that cannot be read must not hold up a recovery.
     """
-    revisions = {}
+    backups = []
     notes = []
     local = max(_backups.list_snapshots(directory), default=None)
     paths = {str(local): local} if local else {}
@@ -119,8 +120,9 @@ def _read_backups(
             notes.append(f"backup storage: not compared: {error}")
     for name, path in paths.items():
         try:
-            revisions[name] = _snapshot_origin.read_revision(path)
-            notes.append(f"backup {path.name}: revision {revisions[name]}")
+            revision = _snapshot_origin.read_revision(path)
+            backups.append(Backup(name, path.stem, revision, _snapshot_origin.read_origin(path).members))
+            notes.append(f"backup {path.name}: revision {revision}")
         except _snapshot.SnapshotError as error:
             notes.append(f"backup {path.name}: not compared: {error}")
-    return revisions, notes or ["backup: none was found"]
+    return backups, notes or ["backup: none was found"]

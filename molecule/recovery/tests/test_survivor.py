@@ -104,6 +104,23 @@ def test_lost_masters_return_together_and_serve_no_old_data(api, addresses, host
     assert api.request(f"{CONFIG_MAPS}/after-the-recovery", method="DELETE").status == 200
 
 
+def test_lost_masters_that_have_started_unseen_are_fenced_later(hosts, addresses, survivor, lost):
+    """They cannot ask the survivor at their start, and form the old quorum."""
+    route = f"unreachable {addresses[survivor]}/32"
+    fence = "/var/lib/etcd/member/replaced"
+    run_parallel(lambda name: run_command(hosts[name], f"ip route add {route} && rm {fence}"), lost)
+
+    def count_running():
+        return sum(hosts[name].run("systemctl is-active etcd").rc == 0 for name in lost)
+
+    try:
+        wait_until("the old quorum", lambda: count_running() == 2, within=120, every=2)
+    finally:
+        run_parallel(lambda name: run_command(hosts[name], f"ip route delete {route}"), lost)
+    wait_until("the end of the old members", lambda: count_running() == 0, within=180, every=2)
+    assert all(hosts[name].file(fence).exists for name in lost)
+
+
 def test_lost_masters_join_after_a_reset(inventory, lost, probe):
     refused = run_playbook("site", inventory=inventory)
     assert (refused.code, "data of different clusters" in refused.flat_output) == (2, True), refused.last_lines

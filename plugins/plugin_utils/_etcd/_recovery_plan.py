@@ -30,7 +30,7 @@ class MemberData:
         cluster: ID of its cluster; empty if the log does not tell.
         member: likewise, its own ID.
         position: the end of its log.
-        written: when the log was last changed, by the clock of the host.
+        written: when the log was last changed, by the clock of the host, in the format of the names of snapshots.
         replaces: for restored data, up to where it replaces the log of each former cluster.
         damage: what is damaged. If there is a snapshot all the same, it has the database without the log.
         problem: why data that may be intact could not be read.
@@ -48,6 +48,16 @@ class MemberData:
     revision: int = 0
 
 
+@dataclasses.dataclass(frozen=True)
+class Backup:
+    """A snapshot: its value of restore_snapshot, the time in its file name, its revision, and the IDs of its members."""
+
+    name: str
+    saved: str
+    revision: int
+    members: Collection[str]
+
+
 def parse_member(host: str, facts: Any) -> MemberData:
     """Parse the result of the module etcd_data, which is not trusted."""
     try:
@@ -57,7 +67,7 @@ def parse_member(host: str, facts: Any) -> MemberData:
             cluster=_parse_id(facts.get("cluster", "")),
             member=_parse_id(facts.get("member", "")),
             position=Position(int(facts.get("term", 0)), int(facts.get("index", 0))),
-            written=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(facts.get("written", 0))),
+            written=time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(facts.get("written", 0))),
             replaces={_parse_id(cluster): Position(int(term), int(index)) for cluster, (term, index) in replaces},
             damage=to_one_line(facts.get("damage", "")),
             problem=to_one_line(facts.get("problem", "")),
@@ -67,15 +77,16 @@ def parse_member(host: str, facts: Any) -> MemberData:
 
 
 def _parse_id(text: str) -> str:
-    if not re.fullmatch(r"([0-9a-f]{8,16})?", text):
+    if not re.fullmatch(r"[0-9a-f]{0,16}", text):
         raise ValueError(text)
     return text
 
 
 def choose_newest(members: Sequence[MemberData]) -> MemberData:
     """Choose the member to restore from. Raise an error if another one may have newer data that can be saved."""
-    current = [member for member in members if not _is_replaced(member, members)]
-    if len({member.cluster for member in current if member.cluster}) > 1:
+    usable = [member for member in members if member.revision or member.problem]
+    current = [member for member in usable if not _is_replaced(member, usable)]
+    if _may_be_different_clusters(current):
         raise RecoveryError(
             "The hosts have data of different etcd clusters, and each may have writes that the other lacks. "
             f"To keep the data of one host, {CHOICE}"
@@ -103,19 +114,28 @@ def choose_newest(members: Sequence[MemberData]) -> MemberData:
 def _is_replaced(member: MemberData, members: Sequence[MemberData]) -> bool:
     """Return whether an interrupted recovery has already put this data, or newer data, on another host."""
     limits = [other.replaces[member.cluster] for other in members if member.cluster in other.replaces]
-    return any(member.position <= limit for limit in limits)
+    return any(limit.entry and member.position <= limit for limit in limits)
+
+
+def _may_be_different_clusters(members: Sequence[MemberData]) -> bool:
+    """A database without a log does not name its cluster. Then the records of the last restore have to agree."""
+    clusters = {member.cluster for member in members}
+    if len(clusters - {""}) > 1:
+        return True
+    return "" in clusters and len({frozenset(member.replaces) for member in members}) > 1
 
 
 def _may_be_newer(member: MemberData, newest: MemberData | None) -> bool:
     return not newest or bool(newest.damage) or not member.position.entry or member.position > newest.position
 
 
-def check_backups(newest: MemberData, backups: Mapping[str, int]) -> None:
-    """Raise an error if a backup has a higher revision. The backups are named as restore_snapshot takes them."""
-    backup = max(backups, key=lambda name: backups[name], default="")
-    if backup and backups[backup] > newest.revision:
+def check_backups(newest: MemberData, backups: Sequence[Backup]) -> None:
+    """Raise an error if a backup is newer. The revision of one from an earlier cluster, as before a reset, says nothing."""
+    related = [backup for backup in backups if newest.member in backup.members or backup.saved > newest.written]
+    backup = max(related, key=lambda backup: backup.revision, default=None)
+    if backup and backup.revision > newest.revision:
         raise RecoveryError(
-            f"A backup is newer than the data of all members. Run restore with -e restore_snapshot={backup} "
+            f"A backup is newer than the data of all members. Run restore with -e restore_snapshot={backup.name} "
             f"to lose least. To use the data of a member all the same, {CHOICE}"
         )
 
@@ -143,7 +163,15 @@ def describe_member(member: MemberData) -> str:
     return f"{member.host}: {', '.join(details)}"
 
 
-def describe_loss(newest: MemberData) -> str:
+def describe_loss(newest: MemberData, members: Sequence[MemberData]) -> str:
+    ahead = [
+        member.host
+        for member in members
+        if member.cluster and (member.cluster != newest.cluster or member.position > newest.position)
+        if not _is_replaced(member, [newest])
+    ]
+    if ahead and not newest.damage:
+        return f"The log on {show_hosts(ahead)} has entries that {newest.host} lacks. These writes are lost."
     if newest.damage:
         return f"Writes that {newest.host} had not yet applied to its database are lost."
     return (

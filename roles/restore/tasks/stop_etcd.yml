@@ -2,7 +2,7 @@
 - name: Stop etcd
   quorate.kubernetes.components:
     components:
-      # A leader that loses its quorum meanwhile may not end for minutes. Its data is replaced anyway.
+      # A leader that loses its quorum meanwhile may not end for minutes. Killing it loses no acknowledged write.
       - {name: etcd, state: absent, stop_timeout: 10}
 
 - name: Stop the etcd for Events

@@ -227,7 +227,7 @@ def test_only_members_of_the_replaced_cluster_are_fenced(cluster: Cluster, tmp_p
         arguments = [fence, host.data / "member/wal", binaries(NEWER) / "etcdctl", tmp_path / "members"]
         environment = cluster._environment([], "operator")
         del environment["ETCDCTL_ENDPOINTS"]
-        done = subprocess.run([sys.executable, FENCE, *arguments], env=environment, check=False)
+        done = subprocess.run([sys.executable, FENCE, "check", *arguments], env=environment, check=False)
         assert bool(done.returncode) == fence.exists()
         return fence.exists()
 
@@ -239,6 +239,8 @@ def test_only_members_of_the_replaced_cluster_are_fenced(cluster: Cluster, tmp_p
         cluster.module("etcd_fence", clusters=[former], check=check)["changed"] for check in (True, False, False)
     ]
     assert changes == [True, True, False]
+    # No record makes a cluster fence itself.
+    assert cluster.module("etcd_fence", clusters=[f"{cluster.cluster_id():x}"])["changed"]
     assert (is_fenced(survivor), is_fenced(lost)) == (False, True)
     cluster.stop()
     assert is_fenced(lost)

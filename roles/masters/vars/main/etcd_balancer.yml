@@ -20,7 +20,7 @@ __masters_etcd_balancer:
 __masters_former_etcd_balancer: >-
   {{ [{'name': 'etcd-load-balancer', 'state': 'absent'}] if 'etcd-load-balancer' in ansible_facts.host_observation.components else [] }}
 
-# No program reads it. Open connections stay with their member, so the API server has to restart before a member leaves.
+# Only the fence of etcd reads it. Open connections stay with their member, so the API server has to restart before a member leaves.
 __masters_member_files:
   - path: /etc/kubernetes/kube-apiserver/etcd-members.txt
     content: "{{ cluster_topology.etcd_urls.values() | join('\n') }}\n"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 
 import pytest
@@ -21,6 +22,7 @@ def members(*all_facts):
 
 
 UNREAD = {"problem": "no space", "revision": 0}
+LOGLESS = {"term": 0, "index": 0, "damage": "x"}
 RESTORED = {"cluster": NEW, "term": 1, "index": 3, "replaces": {OLD: [2, 50]}}
 
 
@@ -34,6 +36,7 @@ RESTORED = {"cluster": NEW, "term": 1, "index": 3, "replaces": {OLD: [2, 50]}}
         pytest.param({}, {"cluster": "", "index": 0, "damage": "x", "revision": 41}, id="newer database without log"),
         pytest.param(UNREAD, {}, id="unread member has nothing newer"),
         pytest.param({}, RESTORED, id="interrupted recovery"),
+        pytest.param({**RESTORED, "damage": "x", "revision": 0}, {}, id="recovered data is damaged"),
     ],
 )
 def test_newest_data_is_chosen(older, newer):
@@ -57,18 +60,34 @@ def test_doubt_is_refused(all_facts, option):
         _recovery_plan.choose_newest(members(*all_facts))
 
 
-def test_interrupted_restore_of_a_snapshot_does_not_hide_the_former_data():
+@pytest.mark.parametrize("former", [{}, LOGLESS, {**LOGLESS, "cluster": ""}], ids=["intact", "damaged log", "no log"])
+def test_interrupted_restore_of_a_snapshot_does_not_hide_the_former_data(former):
     replaces = _recovery_plan.list_replaced(members({}), keeps_data=False)
     assert list(replaces) == [OLD]
     with pytest.raises(_recovery_plan.RecoveryError):
-        _recovery_plan.choose_newest(members({}, {**RESTORED, "replaces": replaces}))
+        _recovery_plan.choose_newest(members(former, {**RESTORED, "replaces": replaces}))
 
 
-def test_newer_backup_is_not_passed_over():
-    [member] = members({})
-    _recovery_plan.check_backups(member, {"latest": 40})
-    with pytest.raises(_recovery_plan.RecoveryError, match="restore_snapshot=latest"):
-        _recovery_plan.check_backups(member, {"local.db": 41, "latest": 42})
+def test_known_loss_names_the_member_that_was_ahead():
+    found = members({}, {"index": 900, "damage": "x", "revision": 0}, {"index": 9})
+    loss = _recovery_plan.describe_loss(found[0], found)
+    assert ("m2" in loss, "m3" in loss) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("saved", "revision", "saved_member", "is_newer"),
+    [
+        pytest.param("20280101T000000Z", 40, "a", False, id="same data"),
+        pytest.param("20260101T000000Z", 41, "a", True, id="member has lagged"),
+        pytest.param("20280101T000000Z", 41, "b", True, id="member has missed a restore"),
+        pytest.param("20260101T000000Z", 41, "b", False, id="cluster before a reset"),
+    ],
+)
+def test_newer_backup_is_not_passed_over(saved, revision, saved_member, is_newer):
+    [member] = members({"member": "a", "written": 1_800_000_000})
+    refusal = pytest.raises(_recovery_plan.RecoveryError, match="restore_snapshot=latest")
+    with refusal if is_newer else contextlib.nullcontext():
+        _recovery_plan.check_backups(member, [_recovery_plan.Backup("latest", saved, revision, [saved_member])])
 
 
 @pytest.mark.parametrize(("corrupt", "revision"), [(0xA, 0), (0, 0), (0xB, 7)], ids=["itself", "unknown", "another"])
