@@ -255,6 +255,14 @@ bench-kubeadm: binaries upgrade-binaries ## build and upgrade the same hosts wit
 bench-power: venv ## measure requests to the other API servers while a master of INVENTORY is cut off
 	@python -m tests.bench.power "$(INVENTORY)"
 
+.PHONY: bench-restore
+bench-restore: binaries ## measure how soon the API answers in a restore on empty masters; it replaces the hosts of INVENTORY
+	@PYTHONPATH=collections python -m tests.bench.restore "$(INVENTORY)"
+
+.PHONY: bench-fitting
+bench-fitting: venv ## measure the CPU time of a restore for a snapshot from before a key rotation
+	@PYTHONPATH=collections python -m tests.bench.fitting $(ARGS)
+
 .PHONY: bench-joins
 bench-joins: tested-binaries ## measure how long 200 simulated machines of a pool take to join at once (ARGS=number)
 	@PYTHONPATH=collections python -m tests.bench.joins $(ARGS)
