@@ -123,7 +123,7 @@ def check_host_address(text: Any) -> str:
     """Return why a value cannot be the address of a host; empty if it can."""
     parsed = parse_ipv4_address(text)
     if parsed is None:
-        return "is no IPv4 address"
+        return "is not an IPv4 address"
     if (
         parsed.is_loopback
         or parsed.is_unspecified

@@ -30,7 +30,7 @@ def find_top_layer(client: _download.Downloader, url: str, *, architecture: str,
             manifest = _fetch_manifest(client, f"{repository}/manifests/sha256:{digest}", digest)
         digest = _parse_digest(manifest["layers"][-1])
     except (LookupError, TypeError, ValueError) as error:
-        raise _download.UnavailableError(f"it is no image for linux/{architecture}") from error
+        raise _download.UnavailableError(f"it is not an image for linux/{architecture}") from error
     return f"{repository}/blobs/sha256:{digest}", digest
 
 

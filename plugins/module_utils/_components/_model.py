@@ -282,7 +282,9 @@ def _parse_readiness_checks(entry: Mapping[str, Any]) -> ReadinessChecks:
 
 def _validate(component: Component) -> None:
     if not component.name or "/" in component.name or component.name.endswith(".service"):
-        raise ComponentError(f"'{component.name}' is no component name: it is the name of a unit without '.service'.")
+        raise ComponentError(
+            f"'{component.name}' is not a component name: it is the name of a unit without '.service'."
+        )
     file_paths = [file.path for file in component.list_written_files()]
     directory_paths = [directory.path for directory in component.directories]
     for path in [*file_paths, *component.watch, *component.obsolete, *directory_paths]:

@@ -104,9 +104,7 @@ class ApiPath(str):
             # The API server decodes a path before it splits it. So quoting would not keep these from naming another
             # object.
             if segment in ("", ".", "..") or "/" in segment:
-                problem = (
-                    f"{show(segment)} is no name in the Kubernetes API, which allows neither a slash nor only dots."
-                )
+                problem = f"{show(segment)} is not a valid name in the Kubernetes API, which allows neither a slash nor only dots."
                 raise KubernetesError(problem, reason=UNSENT)
         quoted_segments = [urllib.parse.quote(segment, safe="", errors="replace") for segment in segments]
         return super().__new__(cls, "".join(f"/{segment}" for segment in quoted_segments))

@@ -179,7 +179,7 @@ def _list_peers(announced: Announcements, gateway: Interface) -> list[Endpoint]:
 
 def _find_tunnel_fault(link: Link, config: FlannelConfig, kernel: KernelNetwork, gateway: Interface) -> str:
     if link.kind != config.backend:
-        return f"is no tunnel of {config.backend}"
+        return f"is not a tunnel of {config.backend}"
     if not link.up:
         return "is down"
     wanted = gateway.network.network_address

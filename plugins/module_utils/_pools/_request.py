@@ -187,4 +187,4 @@ def check_node_name(name: str) -> str:
     """
     if _names.is_domain(name) and _names.to_node_name(name) == name:
         return ""
-    return f"is no DNS name in lower case with at most {_names.MAX_NODE_NAME_LENGTH} characters"
+    return f"is not a DNS name in lower case with at most {_names.MAX_NODE_NAME_LENGTH} characters"

@@ -43,7 +43,7 @@ def test_plan(active: str, action_of_host: str, actions: dict[str, str], plan: l
         pytest.param(None, {}, "was not observed in this run", id="host not observed"),
         pytest.param(observation(run="6"), {}, "was not observed in this run", id="observed by another run"),
         pytest.param(
-            observation(), {"components": [{"name": "web.service"}]}, "is no component name", id="invalid definition"
+            observation(), {"components": [{"name": "web.service"}]}, "is not a component name", id="invalid definition"
         ),
     ],
 )

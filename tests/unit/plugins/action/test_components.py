@@ -88,7 +88,7 @@ def test_observation_is_updated_with_the_result_of_the_module() -> None:
 @pytest.mark.parametrize(
     ("components", "words"),
     [
-        pytest.param([{"name": "web.service"}], "'web.service' is no component name", id="name"),
+        pytest.param([{"name": "web.service"}], "'web.service' is not a component name", id="name"),
         pytest.param([{}], "name", id="no name"),
         pytest.param(["web"], "are not valid", id="no mapping"),
         pytest.param([{**WEB, "ready": {"prot": 80}}], "prot", id="misspelt"),

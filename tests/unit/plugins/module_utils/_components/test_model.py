@@ -49,9 +49,9 @@ def test_parse_converts_scalar_content_to_text() -> None:
 @pytest.mark.parametrize(
     ("value", "message"),
     [
-        pytest.param({"name": ""}, "no component name", id="no name"),
+        pytest.param({"name": ""}, "not a component name", id="no name"),
         pytest.param({"name": "web.service"}, "without '.service'", id="name with the suffix of a unit"),
-        pytest.param({"name": "../web"}, "no component name", id="name is a path"),
+        pytest.param({"name": "../web"}, "not a component name", id="name is a path"),
         pytest.param({"name": "web", "files": [{"path": CONFIG}]}, "either 'content' or 'secret'", id="no content"),
         pytest.param(
             {"name": "web", "files": [{"path": CONFIG, "content": "", "secret": ""}]}, "either", id="content and secret"

@@ -229,7 +229,7 @@ def test_paths(resource: _client.Resource, name: str, namespace: str, path: str)
 
 @pytest.mark.parametrize("name", ["", ".", "..", "../x", "a/b"])
 def test_name_that_would_lead_to_another_object_is_refused(name):
-    with pytest.raises(_client.KubernetesError, match="is no name in the Kubernetes API"):
+    with pytest.raises(_client.KubernetesError, match="is not a valid name in the Kubernetes API"):
         _client.NODES.path() / name
 
 

@@ -40,7 +40,12 @@ def test_names(hosts, expected):
         pytest.param("", None, None, "", [], id="alias"),
         pytest.param("127.0.0.1", None, None, "", [], id="forwarded port"),
         pytest.param(
-            "192.0.2.9", "x", None, "x", ['a: node_address "x" is no IPv4 address'], id="node_address is not an address"
+            "192.0.2.9",
+            "x",
+            None,
+            "x",
+            ['a: node_address "x" is not an IPv4 address'],
+            id="node_address is not an address",
         ),
         pytest.param(
             "",
