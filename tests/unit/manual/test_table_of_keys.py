@@ -116,6 +116,7 @@ def test_each_place_that_creates_keys_has_its_rows() -> None:
     rows = {
         "plugins/action/expelled_nodes.py": "A task's API client",
         "plugins/action/kubeconfig.py": "Administrator, break-glass and users",
+        "plugins/action/snapshot_objects.py": "Temporary API server, which no cluster trusts",
         "plugins/module_utils/_pki/_apply.py": "Node components",
         "plugins/module_utils/_pools/_credentials.py": "Pool node",
         "plugins/plugin_utils/_action/_api.py": "A task's API client",
