@@ -98,7 +98,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
     _model,
     _observe,
     _snapshot_plan,
-    _throwaway,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 
@@ -174,7 +173,7 @@ class EtcdData:
         return "db"
 
     def _copy_data(self) -> str:
-        etcd = _throwaway.find_etcd(self._params["etcdutl"])
+        etcd = _data_copy.find_etcd(self._params["etcdutl"])
         if not etcd:
             raise _host.HostError("This host lacks the binaries etcd and etcdutl. Copy them to /usr/local/bin.")
         _data_copy.copy_database(self._files)

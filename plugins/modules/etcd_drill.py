@@ -106,6 +106,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
     _client,
+    _data_copy,
     _drill_plan,
     _model,
     _snapshot_plan,
@@ -206,12 +207,9 @@ class ThrowawayEtcd:
 
     def find_binary(self) -> str:
         """Return the path of the etcd beside etcdutl, which has the same version. Raise an error if there is none."""
-        etcdutl = shutil.which(self._params["etcdutl"], path=f"{os.environ.get('PATH', '')}:{_host.SEARCH_PATH}")
-        if etcdutl:
-            binary_directory = os.path.dirname(os.path.realpath(etcdutl))
-            etcd = os.path.join(binary_directory, "etcd")
-            if os.path.exists(etcd):
-                return etcd
+        etcd = _data_copy.find_etcd(self._params["etcdutl"])
+        if etcd:
+            return etcd
         raise _host.HostError("This host lacks the etcd binaries. Run site, or choose another member with --limit.")
 
     def restore(self) -> int:

@@ -46,6 +46,7 @@ def measure_restore(inventory: Path) -> tuple[float, float]:
 
 
 def main(inventory: str) -> None:
+    timed(["lab/clean.sh", inventory])
     timed([*LAB, "hosts", "--inventory", inventory, "--fresh"])
     fresh = run_playbook(Path(inventory)).seconds
     answered, whole = measure_restore(Path(inventory))

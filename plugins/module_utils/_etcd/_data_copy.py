@@ -8,7 +8,6 @@ The member may run or not, and its files are only read. Its addresses and certif
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import os
 import select
@@ -26,9 +25,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
     _log_end,
     _model,
     _snapshot_plan,
-    _throwaway,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _throwaway
 
 # Paths in the working directory.
 COPY = f"{_drill_plan.DATA_DIRECTORY}/member"
@@ -72,6 +70,15 @@ def find_files(directories: Sequence[str], *, log_directory: str) -> MemberFiles
     return None
 
 
+def find_etcd(etcdutl: str) -> str | None:
+    """Return the path of the etcd beside etcdutl, which has the same version."""
+    path = shutil.which(etcdutl, path=f"{os.environ.get('PATH', '')}:{_host.SEARCH_PATH}")
+    if not path:
+        return None
+    etcd = os.path.join(os.path.dirname(os.path.realpath(path)), "etcd")
+    return etcd if os.path.exists(etcd) else None
+
+
 def read_log_end(directory: str) -> _log_end.LogEnd:
     return _log_end.find_end(Path(path).read_bytes() for path in reversed(_log.list_files(directory)))
 
@@ -108,25 +115,19 @@ def apply_log(files: MemberFiles, *, etcd: str, timeout: float) -> None:
 
 def _run_until_ready(etcd: str, *, timeout: float) -> None:
     """etcd reports that it is ready after it has applied its log. It writes the database when it is stopped."""
-    with contextlib.closing(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)) as notifications:
+    command = [etcd, *_drill_plan.build_replay_arguments()]
+    environment = {**_drill_plan.build_environment(os.environ), "NOTIFY_SOCKET": READY_SOCKET}
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notifications:
         notifications.bind(READY_SOCKET)
-        server = _throwaway.start([etcd, *_drill_plan.build_replay_arguments()], NOTIFY_SOCKET=READY_SOCKET)
 
         def is_ready() -> bool:
             return bool(select.select([notifications], [], [], 0)[0])
 
-        def has_ended() -> bool:
-            return server.poll() is not None
-
-        try:
-            _host.wait_until(lambda: is_ready() or has_ended(), timeout=timeout)
-            if not is_ready() and not has_ended():
+        with _throwaway.run_server(command, log_file=_drill_plan.LOG_FILE, environment=environment) as server:
+            if not _host.wait_until(lambda: is_ready() or server.poll() is not None, timeout=timeout):
                 raise _model.EtcdError(f"etcd has not applied the write-ahead log within {timeout:g} s.")
             server.terminate()
-            _host.wait_until(has_ended, timeout=timeout)
-        finally:
-            server.kill()
-            server.wait()
+            _host.wait_until(lambda: server.poll() is not None, timeout=timeout)
         if is_ready() and server.returncode == -signal.SIGTERM:
             return
 

@@ -41,7 +41,7 @@ __restore_has_new_writes: >-
 __restore_source_problem: >-
   {{ 'restore_from=members takes no snapshot. Leave out either that or restore_snapshot.' if __restore_from_members and restore_snapshot
   else 'restore_members needs -e restore_from=members' if __restore_members and not __restore_from_members
-  else 'restore_members has hosts that are no masters or etcd nodes: ' ~ __restore_strangers | join(', ') if __restore_strangers
+  else 'restore_members has hosts that are neither masters nor etcd nodes: ' ~ __restore_strangers | join(', ') if __restore_strangers
   else 'no snapshot is named. ' ~ __restore_usage if not __restore_from_members and not restore_snapshot
   else '' }}
 
