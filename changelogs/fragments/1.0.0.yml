@@ -21,6 +21,7 @@ major_changes:
   - Upgrades - a cluster keeps its versions until you run ``upgrade``. ``pin`` adds the checksums of a new version.
   - Certificates - playbooks renew certificates, and rotate CAs and keys.
   - Backups - ``backup`` saves etcd and the keys, also to a bucket. ``drill`` tests a backup, and ``restore`` restores it. New clusters save daily snapshots.
+  - Backups - without a quorum, ``restore`` with ``restore_from=members`` rebuilds etcd from the member with the newest data, and ``backup`` saves that data.
   - Backups - ``restore_objects`` brings a namespace or an object back while the cluster runs.
   - Health - ``status`` says what is broken and which hardening is off. ``smoke_test`` tests with pods, and ``diagnose`` writes an archive for a bug report.
   - Monitoring - Prometheus metrics, alerts and log shipping are optional.
