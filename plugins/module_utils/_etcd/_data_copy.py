@@ -50,7 +50,7 @@ class MemberFiles:
         return f"{self.member}/snap/db"
 
     def count_bytes(self) -> int:
-        paths = [*Path(self.member, "snap").glob("*"), *_log.list_files(self.log)]
+        paths = [*Path(self.member, "snap").glob("*"), *map(Path, _log.list_files(self.log))]
         return sum(os.path.getsize(path) for path in paths)
 
 
