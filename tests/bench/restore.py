@@ -1,6 +1,7 @@
 """Measures how soon the API answers after restore begins on empty masters: python -m tests.bench.restore INVENTORY.
 
 It replaces the hosts of the lab, builds a cluster, backs it up, and replaces its masters. The baseline is that new cluster.
+The first cluster of a control node also fills its cache of binaries, which makes the ratios too good. Run it again then.
 """
 
 from __future__ import annotations
