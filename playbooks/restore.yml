@@ -67,6 +67,7 @@
   vars:
     __pki_restores: true
     __artifacts_later_kinds: "{{ [] if ansible_check_mode else ['node', 'containerd', 'crio', 'docker'] }}"
+    __artifacts_later_files: "{{ [] if ansible_check_mode else ['kube-controller-manager', 'kube-scheduler', 'kubectl'] }}"
 
 - name: Copy the snapshot to the members
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"

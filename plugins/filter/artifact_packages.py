@@ -21,6 +21,11 @@ options:
     description:
       - Internal. Further images for all nodes, as in C(cluster_topology.further_images).
     type: dict
+  without:
+    description:
+      - Internal. Binaries of the package C(kubernetes) to leave out.
+    type: list
+    elements: str
 """
 
 EXAMPLES = r"""
@@ -34,7 +39,7 @@ _value:
   sample: {runc: {url: "https://example.org/runc-{version}.{architecture}", files: {runc: {kinds: [node]}}}}
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
@@ -42,7 +47,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 
 
 def artifact_packages(
-    _input: Mapping[str, Any], *, images: Mapping[str, Mapping[str, str]] | None = None
+    _input: Mapping[str, Any], *, images: Mapping[str, Mapping[str, str]] | None = None, without: Collection[str] = ()
 ) -> dict[str, Any]:
     image_packages = {
         name: {"image": True, "version": image["version"], "files": {f"{name}.tar": {"kinds": ["node"]}}}
@@ -53,7 +58,11 @@ def artifact_packages(
     for name, package in packages.items():
         if package.get("optional") and _is_unwanted(name, package, extra=_input):
             packages[name] = {USER_DEFINED: True}
-    return _merge(packages, _input)
+    packages = _merge(packages, _input)
+    if without:
+        files = {name: file for name, file in packages["kubernetes"]["files"].items() if name not in without}
+        packages["kubernetes"] = {**packages["kubernetes"], "files": files}
+    return packages
 
 
 def _is_unwanted(name: str, package: Mapping[str, Any], *, extra: Mapping[str, Any]) -> bool:

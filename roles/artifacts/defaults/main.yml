@@ -40,3 +40,4 @@ artifacts_refusals: []
 # No settings: the playbooks of the collection pass these parameters to the role.
 __artifacts_group: host_lacks_artifacts  # for the hosts that lack binaries
 __artifacts_later_kinds: []  # the binaries for these kinds of host are left out
+__artifacts_later_files: []  # and so are these binaries of Kubernetes

@@ -6,7 +6,7 @@
   quorate.kubernetes.artifacts:
     packages: >-
       {{ artifacts_extra | quorate.kubernetes.as_mapping
-      | quorate.kubernetes.artifact_packages(images=cluster_topology.further_images if artifacts_bundle else {}) }}
+      | quorate.kubernetes.artifact_packages(images=cluster_topology.further_images if artifacts_bundle else {}, without=__artifacts_later_files) }}
     kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds | reject('in', __artifacts_later_kinds) | list }}"
     versions: "{{ cluster_topology.versions }}"
     destination: "{{ cluster_topology.binaries.kubernetes | dirname | dirname }}"
