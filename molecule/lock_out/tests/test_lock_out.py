@@ -68,6 +68,7 @@ def test_team_builds_a_cluster(cloud):
         artifacts_mirror=cloud.mirror,
         cluster_pools={"web": {"network": "192.168.77.0/24", "maximum": 2, "architectures": [platform.architecture()]}},
         cluster_remote=str(STORAGE),
+        node_metrics=True,
         pki_break_glass_kubeconfig="{{ inventory_dir }}/break-glass.kubeconfig",
         **OLD_PASSPHRASES,
     )
