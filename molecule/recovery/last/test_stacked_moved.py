@@ -16,6 +16,8 @@ def test_hosts_boot_with_new_addresses(moving_cluster, addresses, inventory):
     moving_cluster.shut_down_and_start({name: address.replace(".77.", ".77.1") for name, address in addresses.items()})
     moving_cluster.update_inventory(cluster_api_virtual_address=NEW_VIRTUAL_ADDRESS)
     moving_cluster.assert_restore_is_named()
+    # Only with this option do the runs get past the backup storage, and observe the hosts.
+    moving_cluster.assert_restore_is_named(TAKE_OVER)
     assert_ok(run_playbook("restore", *FROM_MEMBERS, TAKE_OVER, inventory=inventory))
     assert moving_cluster.api.host == NEW_VIRTUAL_ADDRESS
     assert virtual_address.Holders().now() == ()

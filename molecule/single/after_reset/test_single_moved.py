@@ -6,7 +6,7 @@ This comes after the tests of the reset, which would find the data that a restor
 import pytest
 
 from tests.cluster.move import FROM_MEMBERS
-from tests.cluster.playbook import assert_ok, run_playbook
+from tests.cluster.playbook import assert_ok, kill_playbook_at, run_playbook
 
 pytestmark = pytest.mark.long
 
@@ -15,12 +15,13 @@ def test_cluster_is_built_again(inventory):
     assert_ok(run_playbook("site", inventory=inventory))
 
 
-def test_site_moves_the_only_member(moving_cluster, inventory):
+def test_site_moves_the_only_member_and_continues_after_a_kill(moving_cluster, inventory):
     moving_cluster.shut_down_and_start({"m1": "192.168.77.111"})
     moving_cluster.update_inventory()
     status = run_playbook("status", inventory=inventory)
     assert "the address has changed on m1" in status.flat_output, status.last_lines
     assert "quorate.kubernetes.site" in status.flat_output, status.last_lines
+    kill_playbook_at("site", inventory=inventory, task="Start the member at its new address", line="changed")
     assert_ok(run_playbook("site", inventory=inventory))
     moving_cluster.assert_is_back()
 

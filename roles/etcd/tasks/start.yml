@@ -1,4 +1,9 @@
 ---
+- name: Move the only member
+  ansible.builtin.include_tasks: move_only_member.yml
+  # In check mode, the next task shows the start.
+  when: cluster_topology.etcd | length == 1 and __etcd_is_moving and not ansible_check_mode
+
 # A member becomes ready only once a quorum runs. So start all members before waiting for any.
 - name: Start the member
   quorate.kubernetes.components:
@@ -10,9 +15,3 @@
 - name: Wait until the member is ready
   quorate.kubernetes.components:
     components: "{{ __etcd_components }}"
-
-# The only member starts at any address. Members that join later would look for it at the former one.
-- name: Update the member list
-  ansible.builtin.import_tasks: update_address.yml
-  # Check mode has not started the member.
-  when: ansible_facts.host_observation.lost_address is defined and not ansible_check_mode

@@ -9,7 +9,15 @@ __etcd_bootstrap:
   joining:
     ETCD_INITIAL_CLUSTER_STATE: existing
     ETCD_INITIAL_CLUSTER: "{{ etcd_joining.initial_cluster | default('') }}"
+  # Until the member list has the new address. After an interruption, the next run finds this difference.
+  moving:
+    ETCD_INITIAL_CLUSTER_STATE: existing
+    QUORATE_MOVING: "true"
   new:
     ETCD_INITIAL_CLUSTER_STATE: new
     ETCD_INITIAL_CLUSTER_TOKEN: "{{ (etcd_events_bootstrap_plan if __etcd_is_events else etcd_bootstrap_plan).hosts[inventory_hostname].token | default('') }}"
     ETCD_INITIAL_CLUSTER: "{{ cluster_topology[__etcd_this.initial_cluster] }}"
+
+__etcd_is_moving: >-
+  {{ ansible_facts.host_observation.lost_address is defined
+  or ansible_facts.host_observation.contents.values() | select | select('search', 'QUORATE_MOVING') | list | length > 0 }}
