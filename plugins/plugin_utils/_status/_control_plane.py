@@ -177,11 +177,12 @@ def check_virtual_address(facts: ClusterFacts) -> Iterator[StatusFinding]:
     masters = facts.topology["masters"]
     candidates = [name for name in masters if name in facts.hosts and "api-virtual-address" in facts.hosts[name].units]
     holders = tuple(name for name in candidates if address in facts.hosts[name].addresses)
+    has_moved = any(facts.hosts[name].lost_address for name in candidates)
     journal = "journalctl --unit=api-virtual-address --lines=50"
     if len(holders) > 1:
         what = f"the virtual address {address} is on {show_hosts(holders)}"
         yield StatusFinding(BROKEN, API, what, format_ssh(facts, holders, journal), holders)
-    elif not holders and len(candidates) == len(masters):
+    elif not holders and len(candidates) == len(masters) and not has_moved:
         what = f"the virtual address {address} is on no master"
         yield StatusFinding(BROKEN, API, what, format_ssh(facts, candidates, journal))
 

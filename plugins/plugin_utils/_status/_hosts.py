@@ -152,7 +152,9 @@ def check_trust(facts: ClusterFacts) -> Iterator[StatusFinding]:
 def check_drift(facts: ClusterFacts) -> Iterator[StatusFinding]:
     """Report what something else has removed or changed on a host. The playbook site restores it."""
     site = format_playbook(facts, "site")
-    for (component, drift), names in group_hosts_by(facts, lambda host: host.drift).items():
+    for (component, drift), names in group_hosts_by(
+        facts, lambda host: () if host.lost_address else host.drift
+    ).items():
         if component == "kubelet":
             continue  # Its drift has the same cause as that of the pod network.
         if component == _component_table.POLICY_ENGINE:

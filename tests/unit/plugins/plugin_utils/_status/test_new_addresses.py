@@ -35,3 +35,10 @@ def test_new_addresses_are_the_first_finding(names, state, command):
 
 def test_former_address_in_the_inventory_is_named():
     assert "node_address of m3" in find(["m3"], in_inventory="192.0.2.1")[0].what
+
+
+def test_effects_of_the_move_are_not_reported():
+    host = {**MOVED, "units": {"api-virtual-address": "active"}, "drift": (("flanneld", "routes are missing"),)}
+    api = {**facts().topology["api"], "virtual_address": "192.0.2.110"}
+    found = _findings.run_checks(facts(hosts=dict.fromkeys(MASTERS, host), wanted={"api": api}, **NO_QUORUM))
+    assert [finding.check for finding in found if finding.state == "broken"] == ["addresses"]
