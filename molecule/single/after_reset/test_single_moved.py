@@ -15,6 +15,11 @@ def test_cluster_is_built_again(inventory):
     assert_ok(run_playbook("site", inventory=inventory))
 
 
+def test_cluster_starts_by_itself_after_a_shutdown(moving_cluster, addresses):
+    moving_cluster.shut_down_and_start(addresses)
+    moving_cluster.assert_is_back()
+
+
 def test_site_moves_the_only_member_and_continues_after_a_kill(moving_cluster, inventory):
     moving_cluster.shut_down_and_start({"m1": "192.168.77.111"})
     moving_cluster.update_inventory()
