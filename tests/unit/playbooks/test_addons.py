@@ -39,6 +39,7 @@ def colleague(built, tmp_path):
     return built.copy(tmp_path)
 
 
+@pytest.mark.long
 def test_unchanged_add_ons_cost_no_call(colleague):
     run = colleague.playbook("site").ok()
     assert (run.changed, {"manifests", "addon_records"} & {module for _host, module, _given in run.calls}) == (
@@ -47,6 +48,7 @@ def test_unchanged_add_ons_cost_no_call(colleague):
     )
 
 
+@pytest.mark.long
 def test_outdated_checkout_stops_before_any_change_and_deletes_when_told(colleague):
     colleague.variables |= {"addons_extra": shop("a"), "workers_kubelet_flags": {"v": 3}}
     run = colleague.playbook("site")

@@ -34,6 +34,7 @@ def diagnose(cluster, *options):
     return run, texts(cluster.inventory / "status")
 
 
+@pytest.mark.long
 def test_archive_has_what_the_hosts_could_give_and_no_secret(cluster):
     secrets = {**control_node_secrets(cluster.inventory), "registry": TEST_SECRET, "Secret": "value of an object"}
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "a"}, "stringData": {"a": secrets["Secret"]}}

@@ -127,6 +127,7 @@ def test_any_reachable_master_gives_the_user_rights(node: ControlNode) -> None:
         ),
     ],
 )
+@pytest.mark.long
 def test_reserved_name_is_refused(node: ControlNode, variables: dict[str, str]) -> None:
     code, output = node.run(**variables, pki_user_namespace="")
     assert code != 0

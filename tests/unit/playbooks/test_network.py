@@ -10,6 +10,7 @@ ENGINE = "kube-network-policies"
 LACKS = {"policies": "it lacks CONFIG_NFT_QUEUE"}
 
 
+@pytest.mark.long
 def test_policies_begin_only_when_the_inventory_asks(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
     [worker] = cluster.add_workers(1)

@@ -19,6 +19,7 @@ def with_pool(folder):
     return cluster
 
 
+@pytest.mark.long
 def test_site_says_what_waits_and_waits_only_for_pods_that_run_on_masters(tmp_path):
     cluster = with_pool(tmp_path)
     del cluster.groups["workers"]

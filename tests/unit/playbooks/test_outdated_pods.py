@@ -44,6 +44,7 @@ def renewal(name):
     return [(name, step) for step in ("drained", "host_reset", "components", "uncordoned")]
 
 
+@pytest.mark.long
 def test_site_names_them_and_its_command_replaces_them_one_node_at_a_time(cluster, tmp_path):
     run = cluster.playbook("site").ok()
     assert (run.changed, [call[:2] for call in run.calls if call[0] == "w0001"]) == ([], [("w0001", "host_facts")])

@@ -336,6 +336,7 @@ def test_same_command_continues_an_interrupted_run(reboot: Callable[..., Run]) -
     ]
 
 
+@pytest.mark.long
 def test_run_that_was_interrupted_after_the_last_reboot_is_only_finished(
     reboot: Callable[..., Run], tmp_path: Path
 ) -> None:
@@ -351,6 +352,7 @@ def test_run_that_was_interrupted_after_the_last_reboot_is_only_finished(
 
 
 @pytest.mark.parametrize("options", [(), ("--check",)])
+@pytest.mark.long
 def test_steps_are_listed_and_hooks_run_around_them(
     options: tuple[str, ...], reboot: Callable[..., Run], tmp_path: Path
 ) -> None:
@@ -368,6 +370,7 @@ def test_steps_are_listed_and_hooks_run_around_them(
     ]
 
 
+@pytest.mark.long
 def test_no_host_has_to_reboot(reboot: Callable[..., Run]) -> None:
     run = reboot(observed={name: {"reboot": NO_REASON} for name in HOSTS})
     assert run.code == 0, run.output
@@ -375,6 +378,7 @@ def test_no_host_has_to_reboot(reboot: Callable[..., Run]) -> None:
     assert {line.partition(": ")[2] for line in run.log} == {"host_facts", "witness"}
 
 
+@pytest.mark.long
 def test_packages_are_upgraded_behind_the_checks_and_before_the_drain(reboot: Callable[..., Run]) -> None:
     run = reboot(
         "--limit",

@@ -94,6 +94,7 @@ def find_unchanged(*arguments, **keywords):
 """
 
 
+@pytest.mark.long
 def test_alike_workers_agree_with_the_tasks_whatever_the_roles_read(cluster, tmp_path):
     """A role reads further keys, and nothing else is edited. The stand-in gives its verdict, and then the tasks compare all workers."""
     cluster.collection = checkout.copy(tmp_path / "checkout")
@@ -128,6 +129,7 @@ def test_alike_workers_agree_with_the_tasks_whatever_the_roles_read(cluster, tmp
     assert json.loads((tmp_path / "verdict").read_text()) == ["w0009", "w0010"]
 
 
+@pytest.mark.long
 def test_setting_of_another_role_reaches_the_workers(cluster):
     cluster.variables["node_metrics"] = True
     limit = "--limit=w0001,w0002"
@@ -136,6 +138,7 @@ def test_setting_of_another_role_reaches_the_workers(cluster):
     assert cluster.playbook("site", "--check", limit).ok().changed == ["w0001", "w0002"]
 
 
+@pytest.mark.long
 def test_template_of_the_user_is_rendered_for_each_worker(cluster, tmp_path, request):
     ours = (request.config.rootpath / "roles/node/templates/sysctl.conf.j2").read_text()
     (template := tmp_path / "mine.j2").write_text(
