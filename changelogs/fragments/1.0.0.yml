@@ -36,7 +36,8 @@ major_changes:
 breaking_changes:
   - Adoption - ``site`` and ``upgrade`` refuse hosts that share a provider ID. See docs/update.md#a-cluster-that-an-earlier-version-has-adopted.
   - >-
-    site - it keeps the versions that the cluster runs, also if you remove a version from the inventory or the collection has newer defaults. ``upgrade`` installs these defaults,
+    site - it keeps the versions that the cluster runs, also if you remove a version from the inventory or the collection has newer defaults.
+    ``upgrade`` installs these defaults,
     or with ``upgrade_only`` some of them. Put the new record ``cluster_versions.txt`` into version control.
   - status - it also fails if applications cannot run, such as with a node under pressure, a webhook that does not answer, or all workers cordoned.
   - site, upgrade - they refuse a drop-in that sets ``ExecStart`` of a component. Set its flags in the inventory, and remove it.
