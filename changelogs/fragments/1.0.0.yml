@@ -6,7 +6,7 @@ release_summary: |
   **If a development version has built your cluster, its private keys may be in your logs.** Update with these steps:
 
   1. Make a backup, and read the breaking changes. Label the namespaces of privileged pods first, or these pods cannot be created again.
-  2. Run ``site`` without ``--limit``.
+  2. Install PyNaCl on each control node, and run ``site`` without ``--limit``.
   3. Delete the journals of all hosts, and their copies on log servers. Then run ``rotate_ca`` and ``rotate_keys``.
   4. Run ``backup`` and ``drill``, and install the backup timer again, because the old one may save no keys.
 
@@ -19,10 +19,11 @@ major_changes:
   - Automatic updates - needrestart restarts no component. ``status`` names those with replaced libraries, and ``reboot`` reboots their hosts.
   - Schemas - flags, feature gates and the configuration of kubelet, kube-proxy and the scheduler are checked against upstream's schemas.
   - Upgrades - a cluster keeps its versions until you run ``upgrade``. ``pin`` adds the checksums of a new version.
-  - Certificates - playbooks renew certificates, and rotate CAs and keys.
+  - Certificates - playbooks renew certificates, and rotate CAs and keys. ``rotate_passphrases`` and ``rotate_all`` lock out whoever had ``pki``.
   - Backups - ``backup`` saves etcd and the keys, also to a bucket. ``drill`` tests a backup, and ``restore`` restores it. New clusters save daily snapshots.
-  - Backups - without a quorum, ``restore`` with ``restore_from=members`` rebuilds etcd from the member with the newest data, and ``backup`` saves that data.
-  - Backups - ``restore_objects`` brings a namespace or an object back while the cluster runs.
+  - Recovery - without a quorum, ``restore`` with ``restore_from=members`` rebuilds etcd from the member with the newest data, and ``backup`` saves that data.
+  - Recovery - ``restore`` also brings back a cluster whose hosts all have new addresses. See docs/move.md.
+  - Recovery - ``restore_objects`` brings a namespace or an object back while the cluster runs.
   - Health - ``status`` says what is broken and which hardening is off. ``smoke_test`` tests with pods, and ``diagnose`` writes an archive for a bug report.
   - Monitoring - Prometheus metrics, alerts and log shipping are optional.
   - Teams - a lock keeps runs apart, and ``history`` says who changed what. A run refuses an inventory or keys that are older than the cluster.
