@@ -268,4 +268,6 @@
 
 - name: Release the run lock
   import_playbook: stages/unlock.yml
-  vars: {__unlock_next: [run the playbook smoke_test to test the cluster with pods.]}
+  vars:
+    __unlock_done: ["etcd is restored, and the API serves the restored data."]
+    __unlock_next: ["run the playbook smoke_test to test the cluster with pods, and then the playbook backup."]

@@ -20,6 +20,8 @@
   vars:
     # The playbook drill has a report of its own.
     __unlock_summarizes: true
+    # What a run has achieved, if its list of changes does not show that.
+    __unlock_done: []
     # What to do after a run.
     __unlock_next: []
   tasks:
@@ -31,6 +33,7 @@
 
     - name: Summarize the run
       quorate.kubernetes.summary:
+        done: "{{ [] if ansible_check_mode else __unlock_done }}"
         next: "{{ __unlock_next }}"
       when: __unlock_summarizes
       # One summary for all hosts.

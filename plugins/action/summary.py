@@ -88,8 +88,9 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
     if left_out or lost:
         next_steps.append("repair these hosts, and run site for them. The playbook status shows what is broken.")
     if not is_check:
-        next_steps.extend(_suggest_after_build(topology, changes, task_vars))
-        next_steps.extend(step for step in arguments["next"] if step)
+        # A restore on empty masters looks like a new cluster, but has its own next step.
+        playbook_steps = [step for step in arguments["next"] if step]
+        next_steps.extend(playbook_steps or _suggest_after_build(topology, changes, task_vars))
     elif changes:
         next_steps.append(_suggest_after_check(topology))
     next_steps.extend(dict.fromkeys(_run_folder.read_entries(NOTED)))
