@@ -25,6 +25,8 @@ STAGES = "stages"
 # Lines about the hosts that were left out, and about a failure.
 SHOWN_HOSTS = 8
 SHOWN_MESSAGE = 20
+# A task that fails only to ask for a confirmation has these words in its message.
+CONFIRMATION = "To confirm, add -e "
 
 
 @dataclasses.dataclass(frozen=True)
@@ -156,7 +158,10 @@ def summarize(
     if done:
         lines.append("Planned changes before the failure:" if check else "Changes before the failure:")
         lines.extend(done)
-    lines.append(f"Next: remove the cause, then {then or 'run the same command again'}.")
+    if not finished and not then and CONFIRMATION in failures[0].message:
+        lines.append("Next: review what the run would do. If you agree, repeat the command with the confirmation.")
+    else:
+        lines.append(f"Next: remove the cause, then {then or 'run the same command again'}.")
     return lines
 
 

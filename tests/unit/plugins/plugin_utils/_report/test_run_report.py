@@ -170,3 +170,10 @@ def test_command_that_has_done_its_work_is_not_repeated_after_a_failure(
         f"then {command}"
         in _run_report.summarize([], [Failure("m1", "Later", "failed")], seconds=1, check=False, then=then)[-1]
     )
+
+
+def test_request_for_a_confirmation_has_no_cause_to_remove() -> None:
+    question = Failure(host="m1", task="Ask", message="Nothing was changed.\nTo confirm, add -e reset_confirmed=true")
+    lines = _run_report.summarize([], [question], seconds=2, check=False)
+    assert NEXT not in lines
+    assert "confirmation" in lines[-1]
