@@ -34,7 +34,7 @@ __etcd_bootstrap_file:
 # They keep a master that has missed a restore from serving its old data. No API server of the restored cluster uses other former members.
 __etcd_fence_files:
   - {path: /usr/local/lib/quorate/fence_member.py, content: "{{ lookup('ansible.builtin.file', 'fence_member.py', rstrip=false) }}", restart: false}
-  - {path: /etc/systemd/system/etcd.service.d/05-fence.conf, template: fence.conf.j2, restart: false}
+  - {path: /etc/systemd/system/etcd.service.d/05-fence.conf, template: fence.conf.j2, mode: "0600", restart: false}
 
 __etcd_objects_components:
   - name: etcd
