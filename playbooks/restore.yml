@@ -249,7 +249,7 @@
         name: quorate.kubernetes.addons
         tasks_from: await_restored_dns
 
-- name: Check that the run has done its plan
+- name: Check that the run has completed its plan
   import_playbook: stages/verify.yml
   when: not ansible_check_mode  # it needs the restored state
 

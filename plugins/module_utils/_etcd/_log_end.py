@@ -16,6 +16,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log
+from ansible_collections.quorate.kubernetes.plugins.module_utils._varint import encode_varint
 
 # Types of records.
 _ENTRY = 2
@@ -164,13 +165,7 @@ def _encode(fields: Mapping[int, int | bytes]) -> bytes:
     message = b""
     for number, value in fields.items():
         if isinstance(value, bytes):
-            message += _encode_varint(number << 3 | 2) + _encode_varint(len(value)) + value
+            message += encode_varint(number << 3 | 2) + encode_varint(len(value)) + value
         else:
-            message += _encode_varint(number << 3) + _encode_varint(value)
+            message += encode_varint(number << 3) + encode_varint(value)
     return message
-
-
-def _encode_varint(value: int) -> bytes:
-    if value < 0x80:
-        return bytes([value])
-    return bytes([value & 0x7F | 0x80]) + _encode_varint(value >> 7)

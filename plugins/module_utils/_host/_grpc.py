@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from typing import Any, BinaryIO
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._varint import encode_varint
 
 # From RFC 9113.
 _PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
@@ -146,7 +147,7 @@ def _encode_hpack_string(text: str) -> bytes:
     raw = text.encode()
     if len(raw) < 127:
         return bytes([len(raw)]) + raw
-    return b"\x7f" + _encode_varint(len(raw) - 127) + raw
+    return b"\x7f" + encode_varint(len(raw) - 127) + raw
 
 
 def _encode_length_prefix(message: bytes) -> bytes:
@@ -161,11 +162,11 @@ def encode(*fields: tuple[int, int | bytes]) -> bytes:
     message = b""
     for number, value in fields:
         if isinstance(value, int):
-            message += _encode_varint(number << 3 | _VARINT)
-            message += _encode_varint(value)
+            message += encode_varint(number << 3 | _VARINT)
+            message += encode_varint(value)
         else:
-            message += _encode_varint(number << 3 | _LENGTH_DELIMITED)
-            message += _encode_varint(len(value)) + value
+            message += encode_varint(number << 3 | _LENGTH_DELIMITED)
+            message += encode_varint(len(value)) + value
     return message
 
 
@@ -205,13 +206,6 @@ def _read_value(message: bytes, offset: int, *, wire_type: int) -> tuple[int | b
         length = 4
     end = offset + length
     return message[offset:end], end
-
-
-def _encode_varint(number: int) -> bytes:
-    """Encode seven bits in each byte, the lowest first. The highest bit says that another byte follows."""
-    if number < 0x80:
-        return bytes([number])
-    return bytes([number & 0x7F | 0x80]) + _encode_varint(number >> 7)
 
 
 def _read_varint(message: bytes, start: int) -> tuple[int, int]:

@@ -10,6 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._varint import encode_varint
+
 Field = tuple[int, int | bytes]
 """The number of a field, and its value. Text and nested messages are bytes."""
 
@@ -56,10 +58,10 @@ def encode_message(entries: Iterable[Field]) -> bytes:
     for number, value in entries:
         if isinstance(value, bytes):
             tag = number << 3 | _BYTES
-            parts.append(_encode_varint(tag) + _encode_varint(len(value)) + value)
+            parts.append(encode_varint(tag) + encode_varint(len(value)) + value)
         else:
             tag = number << 3 | _VARINT
-            parts.append(_encode_varint(tag) + _encode_varint(value))
+            parts.append(encode_varint(tag) + encode_varint(value))
     return b"".join(parts)
 
 
@@ -74,12 +76,3 @@ def _read_varint(message: bytes, position: int) -> tuple[int, int]:
         if byte < 0x80:
             return value, position + index + 1
     raise ProtobufError("a record was cut off")
-
-
-def _encode_varint(value: int) -> bytes:
-    result = bytearray()
-    while value >= 0x80:
-        result.append(value & 0x7F | 0x80)
-        value >>= 7
-    result.append(value)
-    return bytes(result)

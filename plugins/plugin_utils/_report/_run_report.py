@@ -150,7 +150,7 @@ def summarize(
         failures: the last failure of each failed host. The first one is reported in full.
         seconds: duration of the run.
         check: whether the run was in check mode.
-        finished: whether the run has done its plan on all other hosts.
+        finished: whether the run has completed its plan on all other hosts.
         then: what to do instead of running the same command again.
     """
     took = format_duration(seconds)
