@@ -158,10 +158,10 @@ playbook-tests: ## the unit tests of playbooks with other versions of ansible-co
 interface-tests: ## test the private interfaces of ansible-core that the collection needs, with each other version
 	@tests/gate/with_ansible.sh all tests/unit/plugins/plugin_utils/test_ansible.py $(ARGS)
 
-# `make test` leaves pylint, the lab and the tests to the target lint.
+# `make test` leaves pylint, the lab and the tests to the target lint. It also leaves out import, which loads each file on its own.
 .PHONY: sanity
 sanity: venv ## run ansible-test sanity
-	@tests/gate/ansible_test.sh sanity --venv $(if $(QUORATE_TEST_SHORT),--skip-test=pylint --exclude=lab/ --exclude=molecule/ --exclude=tests/) $(ARGS)
+	@tests/gate/ansible_test.sh sanity --venv $(if $(QUORATE_TEST_SHORT),--skip-test=pylint --skip-test=import --exclude=lab/ --exclude=molecule/ --exclude=tests/) $(ARGS)
 
 .PHONY: importer
 importer: collection ## check the built collection with the importer of Galaxy and Automation Hub

@@ -612,6 +612,7 @@ def test_extra_variable_that_roles_would_misread_is_refused_with_its_form(playbo
     assert "Write it as 120" in run.output
 
 
+@pytest.mark.long
 def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -> None:
     known = _expressions.load_declared_variables()
     set_by_playbooks = ("artifacts_state", "pki_renew_before_days", "upgrade_minor")
