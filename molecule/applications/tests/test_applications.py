@@ -160,7 +160,7 @@ def test_deleted_namespace_returns_with_its_entries(reader, api, inventory, gues
     reader.type(f"{PLAYBOOK}backup")
     assert guestbook.request("after the backup").status == 201
     reader.type("kubectl delete namespace guestbook")
-    assert guestbook.request().status == 404
+    wait_until("Traefik drops the route", lambda: guestbook.request().status == 404, within=30)
 
     preview = assert_unchanged(reader.follow("objects-preview", fails=True))
     assert api.request("/api/v1/namespaces/guestbook").status == 404
