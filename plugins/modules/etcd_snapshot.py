@@ -347,9 +347,13 @@ class EtcdSnapshot:
         is_staged = os.path.exists(os.path.join(staging, "member", _snapshot_plan.RECORD_FILE))
         if is_staged and not os.path.lexists(member_directory):
             # A restore was interrupted between its two renames. The host must not be without data any longer.
+            self._set_owner(staging)
             _files.rename_file(os.path.join(staging, "member"), member_directory)
         # An interrupted restore leaves only a copy of the snapshot here.
         shutil.rmtree(staging, ignore_errors=True)
+        if self.is_restored(record):
+            _files.sync_directory(self.data_directory)
+            return
         self._restore_into(staging, record)
 
         self.moved_to = _files.back_up(member_directory)
