@@ -53,6 +53,7 @@ CASES = {
     "restore_with_older_keys_fails_early": Case(
         f"{OLDER_PKI}; m1: fill_disk; carl: restore restore_snapshot=first restore_older_keys=true; m1: free_disk; anna: site --check",
         0,
+        long=True,
     ),
     "restore_with_older_keys_from_incomplete_pki": Case(
         "masters=1 remote pool; anna: backup; anna: delete etcd/ca.key; "
