@@ -40,6 +40,9 @@ WITHOUT_OBSERVATION = {
     "heal": "etcd_info",
     "history": "history_info",
     "kubeconfig": "manifests",
+    # It stops before its own modules, which need a real snapshot.
+    "restore_objects": "witness",
+    "rotate_passphrases": "witness",
     "smoke_test": "smoke_test",
 }
 PLAYBOOKS = sorted(path.stem for path in (ROOT / "playbooks").glob("*.yml") if path.stem not in WITHOUT_HOSTS)
