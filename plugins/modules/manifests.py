@@ -220,6 +220,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
     _crd_changes,
+    _dry_run,
     _expiring_jobs,
     _manifests_plan,
     _object_record,
@@ -409,12 +410,19 @@ class Manifests:
                     self.warnings[name] = "somebody else has installed it, so it stays as it is."
                     return _manifests_plan.ObjectStep(name, _manifests_plan.UNCHANGED)
             awaits_ttl = live is not None and self._jobs.awaits_ttl(wanted, live)
+            applied = self._jobs.withhold_ttl(wanted) if awaits_ttl else wanted
             try:
-                result = self._dry_run(name, self._jobs.withhold_ttl(wanted) if awaits_ttl else wanted)
+                live, result = _dry_run.preview_apply(
+                    self._client, self._build_path(name), applied, live=live, manager=self._manager
+                )
             except _client.KubernetesError as error:
+                if "does not support dry run" in str(error):
+                    return _manifests_plan.plan_present(wanted, live=live, result=None, manager=self._manager)
                 if live is None or not _replacement.find_stuck_fields(error, kind=name.kind):
                     raise
                 return self._plan_replacement(wanted, live=live, refusal=error)
+            if live is not None:
+                self._live[name] = live
         return _manifests_plan.plan_present(wanted, live=live, result=result, manager=self._manager)
 
     def _plan_replacement(
@@ -443,14 +451,6 @@ class Manifests:
                 if live and _manifests_plan.list_owned_fields(live, self._manager):
                     return True
         return False
-
-    def _dry_run(self, name: _manifests_plan.ObjectIdentity, wanted: Mapping[str, Any]) -> Optional[dict[str, Any]]:
-        try:
-            return self._client.apply(self._build_path(name), wanted, manager=self._manager, dry_run=True)
-        except _client.KubernetesError as error:
-            if "does not support dry run" in str(error):
-                return None
-            raise
 
     def _apply_step(self, step: _manifests_plan.ObjectStep) -> None:
         path = self._build_path(step.identity)

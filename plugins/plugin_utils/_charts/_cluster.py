@@ -14,6 +14,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
     _crd_changes,
+    _dry_run,
     _manifests_plan,
     _readiness,
     _refused_pods,
@@ -103,8 +104,9 @@ class ReleaseClient:
         live = self.read(manifest)
         if not live:
             return True
-        result = self.client.apply(self._require_path(manifest), manifest, manager=HELM_MANAGER, dry_run=True)
-        return _manifests_plan.strip_server_fields(result) != _manifests_plan.strip_server_fields(live)
+        path = self._require_path(manifest)
+        before, after = _dry_run.preview_apply(self.client, path, manifest, live=dict(live), manager=HELM_MANAGER)
+        return not before or _manifests_plan.strip_server_fields(after) != _manifests_plan.strip_server_fields(before)
 
     def apply_definitions(self, manifests: Iterable[KubernetesObject]) -> None:
         """Apply objects of the directory crds as Helm does, and wait until their kinds are served."""

@@ -187,3 +187,21 @@ def test_object_stays_if_a_policy_forbids_a_step(cluster, objects, operation):
     finally:
         cluster.kubectl("delete", ",".join(specs), objects.name)
         harness.wait_for(lambda: not is_refused(), description="the end of the policy")
+
+
+def test_write_of_a_controller_during_the_plan_is_no_change(objects, monkeypatch):
+    wanted = manifest("v1", "ConfigMap", data={"a": "1"})
+    objects.create(wanted)
+    manifests = objects.want(wanted)
+    manifests.apply(manifests.plan_present())
+    read = objects.client.get
+
+    def read_and_annotate(path, **options):
+        live = read(path, **options)
+        if path == objects.path:
+            objects.client.merge(path, {"metadata": {"annotations": {"revision": "1"}}}, manager="controller")
+        return live
+
+    monkeypatch.setattr(objects.client, "get", read_and_annotate)
+    assert {step.action for step in objects.want(wanted).plan_present()} == {"unchanged"}
+    assert read(objects.path)["metadata"]["annotations"] == {"revision": "1"}
