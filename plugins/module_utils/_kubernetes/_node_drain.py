@@ -44,8 +44,9 @@ def preview_drain(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
 
 def drain_nodes(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
     """Cordon the nodes and evict their pods."""
-    _controllers.await_leader(nodes.client)
     drainer = _build_drainer(nodes)
+    if _may_evict(nodes, drainer):
+        _controllers.await_leader(nodes.client)
     deadline = time.monotonic() + nodes.timeout
     at_start: dict[str, list[str]] = {}
 
@@ -78,6 +79,15 @@ def drain_nodes(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
         **at_start,
         "waiting": waiting,
     }
+
+
+def _may_evict(nodes: _node_apply.NodeEditor, drainer: _drain_apply.Drainer) -> bool:
+    """Whether the drain may need the controller manager. Masters often have no pod to evict."""
+    try:
+        decisions = drainer.decide(_select_nodes(nodes, nodes.read()))
+    except _client.KubernetesError:
+        return True
+    return any(decision.action == _drain_plan.EVICT for decision in decisions)
 
 
 def _uncordon_after_failure(nodes: _node_apply.NodeEditor) -> list[str]:

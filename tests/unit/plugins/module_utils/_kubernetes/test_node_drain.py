@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
+    _controllers,
     _drain_apply,
     _node_apply,
     _node_drain,
@@ -184,3 +185,15 @@ def test_part_of_a_long_wait_reports_an_error_and_does_not_fail(server: Server) 
     result = server.run(wait_part={"seconds": 10, "last": False})
     assert "failed" not in result
     assert "HTTP 502" in result["waiting"][0]
+
+
+@pytest.mark.parametrize("pods", [[], [pod("web")]])
+def test_controller_manager_is_awaited_only_before_an_eviction(
+    server: Server, monkeypatch: pytest.MonkeyPatch, pods: list[Any]
+) -> None:
+    waits = []
+    monkeypatch.setattr(_controllers, "await_leader", lambda _client: waits.append(server.pods))
+    server.pods = pods
+    server.run()
+    assert waits == ([pods] if pods else [])
+    assert server.cordoned
