@@ -6,11 +6,13 @@ kubeadm runs from a script, without Ansible. Making its packages and images does
 
 from __future__ import annotations
 
+import argparse
 import contextlib
 import shutil
+import statistics
 import tempfile
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from lab import paths
@@ -86,10 +88,32 @@ def with_collection() -> dict[str, float]:
         return measure("the collection", act, inventory / "admin.kubeconfig")
 
 
-def main() -> None:
-    theirs, ours = with_kubeadm(), with_collection()
+def measure_pair(number: int) -> dict[str, float]:
+    """Return the ratio of each step. The tools take turns to go first, so that neither always finds warm caches."""
+    tools = (with_kubeadm, with_collection) if number % 2 else (with_collection, with_kubeadm)
+    seconds = {tool: tool() for tool in tools}
+    return {step: seconds[with_collection][step] / seconds[with_kubeadm][step] for step in VERSIONS}
+
+
+def print_ratios(pairs: Sequence[Mapping[str, float]]) -> None:
     for step in VERSIONS:
-        print(f"{step}: the collection takes {ours[step] / theirs[step]:.2f} times as long as kubeadm")
+        ratios = [pair[step] for pair in pairs]
+        listed = ", ".join(f"{ratio:.2f}" for ratio in ratios)
+        median = statistics.median(ratios)
+        print(f"{step}: the collection takes {median:.2f} times as long as kubeadm (median of {listed})", flush=True)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="python -m tests.bench.kubeadm", description=__doc__)
+    parser.add_argument("--pairs", type=int, default=3, help="how often each tool runs (default: 3)")
+    count = parser.parse_args().pairs
+    if count < 1:
+        parser.error("--pairs must be at least 1")
+    pairs = []
+    for number in range(1, count + 1):
+        print(f"Pair {number} of {count}", flush=True)
+        pairs.append(measure_pair(number))
+        print_ratios(pairs)
 
 
 if __name__ == "__main__":
