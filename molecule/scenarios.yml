@@ -21,6 +21,11 @@ journey:
   repeat_with: INSTALL=git FILE=test_journey.py
   former_names: [events, virtual_address]
 
+trial:
+  tier: long
+  binaries: [previous_kubernetes, busybox, local_path_provisioner]
+  setup: [begin]
+
 rotate:
   tier: long
   former_names: [team]

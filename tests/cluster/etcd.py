@@ -14,6 +14,7 @@ from testinfra.host import Host
 
 from .hosts import run_command, run_script
 from .monitor import HealthCheck
+from .wait import wait_until
 
 Etcdctl = Callable[..., str]
 
@@ -99,3 +100,15 @@ def configured_endpoints(hosts: Mapping[str, Host], name: str) -> list[str]:
 def client_urls(addresses: Mapping[str, str], names: list[str]) -> list[str]:
     """The client URLs of etcd members."""
     return sorted(f"https://{addresses[name]}:2379" for name in names)
+
+
+def break_member(host: Host, command: str) -> None:
+    """Run a command while the member is stopped, and wait until it has failed to start."""
+    run_command(
+        host, f"systemctl stop etcd && {command} && systemctl reset-failed etcd && systemctl start --no-block etcd"
+    )
+    wait_until(
+        "a failed start",
+        lambda: run_command(host, "systemctl show etcd -p NRestarts --value").strip() != "0",
+        within=60,
+    )

@@ -11,7 +11,6 @@ from testinfra.host import Host
 from tests.cluster import etcd
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
-from tests.cluster.wait import wait_until
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -37,19 +36,8 @@ def member(hosts: Mapping[str, Host], inventory: Path, etcdctl: Callable[..., st
     assert [start_times(hosts[name])["etcd"] for name in OTHERS] == before
 
 
-def break_member(host: Host, command: str) -> None:
-    run_command(
-        host, f"systemctl stop etcd && {command} && systemctl reset-failed etcd && systemctl start --no-block etcd"
-    )
-    wait_until(
-        "a failed start",
-        lambda: run_command(host, "systemctl show etcd -p NRestarts --value").strip() != "0",
-        within=60,
-    )
-
-
 def test_damaged_database_is_named_and_the_command_repairs_it(member: Host, inventory: Path) -> None:
-    break_member(member, f"dd if=/dev/zero of={DATA}/snap/db bs=4096 count=2 conv=notrunc")
+    etcd.break_member(member, f"dd if=/dev/zero of={DATA}/snap/db bs=4096 count=2 conv=notrunc")
     digest = run_command(member, f"sha256sum < {DATA}/snap/db")
     for name in ("status", "site"):
         run = run_playbook(name, inventory=inventory)
@@ -62,14 +50,14 @@ def test_damaged_database_is_named_and_the_command_repairs_it(member: Host, inve
 
 
 def test_damaged_log_is_healed_without_a_spare_also_after_a_kill(member: Host, inventory: Path) -> None:
-    break_member(member, f"truncate --size=0 {DATA}/wal/*.wal")
+    etcd.break_member(member, f"truncate --size=0 {DATA}/wal/*.wal")
     kill_playbook_at("heal", inventory=inventory, task="Add this host as a learner", line="changed")
     assert_ok(run_playbook("heal", inventory=inventory))
     assert run_command(member, f"ls -d {DATA}.backup-*").count("backup") == 1
 
 
 def test_wrong_permissions_are_no_damage(member: Host, inventory: Path) -> None:
-    break_member(member, f"chown root {DATA}/snap/db")
+    etcd.break_member(member, f"chown root {DATA}/snap/db")
     try:
         refused = run_playbook("maintain_etcd", "-e", COMMAND, inventory=inventory)
         failed = run_playbook("site", "-e", "etcd_ready_timeout=5", inventory=inventory)

@@ -1,0 +1,44 @@
+"""The trial begins, and the cluster is operated as usual."""
+
+import pytest
+
+from tests.cluster.playbook import assert_ok, assert_unchanged
+from tests.cluster.trial import BEFORE, IN_TRIAL, NEW, OLD
+
+
+@pytest.fixture(scope="module", autouse=True)
+def outdated(cluster, tmp_path_factory):
+    return cluster.copy_checkout(tmp_path_factory.mktemp("outdated"))
+
+
+def test_application_runs_on_the_old_version(cluster):
+    assert cluster.read_versions() == BEFORE
+    cluster.notebook.deploy()
+    cluster.notebook.write("before")
+
+
+def test_trial_changes_only_the_control_plane(cluster):
+    with cluster.assert_only_control_plane_restarts():
+        assert_ok(cluster.play("upgrade", "--limit=all:!w2", upgrade_trial=NEW))
+    assert cluster.read_versions() == IN_TRIAL
+
+
+def test_new_worker_gets_the_old_version(cluster):
+    assert_ok(cluster.play("site"))
+    assert cluster.read_nodes()["w2"] == (OLD, "schedulable")
+    assert cluster.read_versions() == IN_TRIAL
+
+
+def test_site_changes_nothing(cluster):
+    assert_unchanged(assert_ok(cluster.play("site")))
+
+
+def test_status_is_healthy_and_names_both_ways_out(cluster):
+    output = assert_ok(cluster.play("status", status_wait=120)).flat_output
+    assert "upgrade_trial=rollback" in output
+    assert "upgrade_trial=complete" in output
+
+
+def test_checkout_from_before_the_trial_does_not_end_it(cluster, outdated):
+    assert_ok(outdated.play("upgrade", cluster_version=OLD))
+    assert cluster.read_versions() == IN_TRIAL

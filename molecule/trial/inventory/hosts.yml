@@ -1,0 +1,11 @@
+---
+# w2 joins during the trial.
+masters:
+  hosts:
+    m1: {ansible_host: 192.168.77.11}
+    m2: {ansible_host: 192.168.77.12}
+    m3: {ansible_host: 192.168.77.13}
+workers:
+  hosts:
+    w1: {ansible_host: 192.168.77.21}
+    w2: {ansible_host: 192.168.77.22}

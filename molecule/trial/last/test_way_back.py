@@ -1,0 +1,36 @@
+"""The commands of docs/upgrade-undo.md, with a snapshot from the trial. This file needs the directory complete."""
+
+from tests.cluster.objects import CONFIG_MAPS, create_config_map
+from tests.cluster.playbook import assert_ok, assert_unchanged
+from tests.cluster.trial import BEFORE, OLD, UPGRADED
+
+
+def test_clients_write_after_the_upgrade(cluster, api):
+    assert cluster.read_versions() == UPGRADED
+    create_config_map(api, "after")
+    cluster.notebook.write("after")
+
+
+def test_preview_accepts_the_snapshot(cluster, trial_snapshot):
+    run = cluster.play("restore", cluster_version=OLD, restore_snapshot=str(trial_snapshot))
+    assert "restore_confirmed=kubernetes" in run.flat_output, run.last_lines
+
+
+def test_reset_and_restore_bring_the_old_version_back(cluster, trial_snapshot):
+    assert_ok(cluster.play("reset", cluster_version=OLD, reset_confirmed=True, reset_abandon_volumes=True))
+    assert_ok(
+        cluster.play(
+            "restore", cluster_version=OLD, restore_snapshot=str(trial_snapshot), restore_confirmed="kubernetes"
+        )
+    )
+    assert cluster.read_versions() == BEFORE
+
+
+def test_objects_go_back_but_the_volume_does_not(cluster, api):
+    assert api.request(f"{CONFIG_MAPS}/after").status == 404
+    assert set(cluster.notebook.read()) == {"before", "after"}
+
+
+def test_cluster_is_healthy_and_keeps_its_versions(cluster):
+    assert_ok(cluster.play("status", status_wait=300))
+    assert_unchanged(assert_ok(cluster.play("site")))
