@@ -37,6 +37,14 @@
             name: quorate.kubernetes.workers
             tasks_from: drain
 
+        - name: Mark the canary
+          ansible.builtin.include_role:
+            name: quorate.kubernetes.smoke_test
+            tasks_from: mark_canary
+          vars:
+            __smoke_test_canary: "{{ cluster_topology.hosts[inventory_hostname].name }}"
+          when: inventory_hostname in lookup('quorate.kubernetes.plan', 'changes.canaries')
+
         - name: End the pods, if they need another container runtime, version or network
           ansible.builtin.include_role:
             name: quorate.kubernetes.workers
@@ -51,6 +59,15 @@
           ansible.builtin.include_role:
             name: quorate.kubernetes.workers
             tasks_from: uncordon
+
+        # The task before has waited for it, but has left it cordoned.
+        - name: Test the canary
+          ansible.builtin.include_role:
+            name: quorate.kubernetes.smoke_test
+            tasks_from: test_canary
+          vars:
+            __smoke_test_canary: "{{ cluster_topology.hosts[inventory_hostname].name }}"
+          when: inventory_hostname in lookup('quorate.kubernetes.plan', 'changes.canaries')
 
         - name: Run the hook after_host
           ansible.builtin.include_role:

@@ -25,6 +25,8 @@ OBSERVABLE_STATES = ("present", "initialized")
 
 CHANGES = {
     "absent": ("object", "delete"),
+    "canary": ("pods", "canary"),
+    "canary_passed": ("pods", "uncordon"),
     "cordoned": ("pods", "cordon"),
     "drained": ("pods", "drain"),
     "initialized": ("cloud provider", "initialize"),

@@ -70,13 +70,14 @@ class Planner:
         nodes = {name: observations[name] for name in survey.nodes} if playbook.renews_pods else {}
         renewing = _host_plans.select_nodes_to_renew(self._hostvars, nodes, drain=playbook.drains)
         rebuilding = self._read_nodes_to_rebuild(playbook, observations)
+        canaries = _host_plans.find_canaries(self._topology, observations) if playbook.tests_canaries else []
+        changing = {*renewing, *rebuilding, *canaries}
         survey = dataclasses.replace(
             survey,
             renew_pods=renewing,
             rebuild_runtime=rebuilding,
-            maybe_unchanged=[
-                name for name in survey.maybe_unchanged if name not in renewing and name not in rebuilding
-            ],
+            canaries=canaries,
+            maybe_unchanged=[name for name in survey.maybe_unchanged if name not in changing],
             number=plan.survey.number + 1,
             absent=sorted(_run_plan.get_lost_hosts(self._task_vars).intersection(plan.cluster.hosts)),
             members_to_check=[] if playbook.keeps_etcd or playbook.replaces_etcd else survey.members_to_compare,
@@ -130,7 +131,7 @@ class Planner:
     def skip_unchanged_workers(self, plan: _model.Plan) -> _model.Plan:
         """Compare the workers that are alike all at once, and spare the unchanged ones further comparisons."""
         candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version, plan.survey.renew_pods)
-        candidates.difference_update(plan.survey.rebuild_runtime)
+        candidates.difference_update(plan.survey.rebuild_runtime, plan.survey.canaries)
         workers = [name for name in plan.survey.nodes_to_compare if name in candidates]
         unchanged = _alike.find_unchanged(self._action, self._task_vars, hosts=workers)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
@@ -174,7 +175,17 @@ class Planner:
                 store_network.append(name)
         drain = self._arguments["drain"] or plan.cluster.playbook.drains
         plans = _host_plans.with_drains(self._topology, self._hostvars, plans, drain=drain)
+        for name in self._select_canaries(plan, plans):
+            plans[name] = dataclasses.replace(plans[name], canary=True)
         return self._with_changes(plan, _decide.plan_changes(self._topology, plans, store_network=store_network))
+
+    def _select_canaries(self, plan: _model.Plan, plans: Mapping[str, _rollout_plan.HostPlan]) -> _model.Hosts:
+        """Return the canaries of an earlier run, whatever this one asks for. Only an upgrade chooses a new one."""
+        if plan.survey.canaries:
+            return [name for name in plan.survey.canaries if name in plans]
+        if plan.cluster.playbook.upgrades:
+            return _host_plans.choose_canary(self._topology, self._hostvars, plans)
+        return []
 
     def _list_expected_results(self, plan: _model.Plan) -> tuple[dict[str, set[str]], list[str]]:
         """Return the hosts that must have each result, and the names of the results of earlier stages.

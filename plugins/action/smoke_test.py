@@ -35,6 +35,14 @@ def build_cluster_arguments(topology: Topology, *, master: str, hosts: list[str]
     }
 
 
+def require_canary(pods: _model.CheckOutcome, canary: str) -> _model.CheckOutcome:
+    """Fail the check of pods if it has left out the canary. Other nodes may be too full for the test."""
+    if canary in pods.nodes or pods.findings:
+        return pods
+    cause = "The node is NotReady, or has no room for two more pods."
+    return dataclasses.replace(pods, findings=[_model.SmokeFinding((canary,), "it has got no pods", cause)])
+
+
 class ActionModule(_api.ApiAction):
     """Run all checks. The last one removes the objects, whatever the others have returned."""
 
@@ -43,9 +51,11 @@ class ActionModule(_api.ApiAction):
             outcomes = self._run_checks(task_vars)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error)}
-        verdict = _smoke_report.format_verdict(
-            outcomes, cluster=_cluster_topology.get_topology(task_vars)["name"], preview=self._task.check_mode
-        )
+        subject = _cluster_topology.get_topology(task_vars)["name"]
+        if canary := self._task.args.get("canary"):
+            subject = f"The canary {canary}"
+            outcomes["pods"] = require_canary(outcomes["pods"], canary)
+        verdict = _smoke_report.format_verdict(outcomes, cluster=subject, preview=self._task.check_mode)
         self._display.display("\n".join(["", *_smoke_report.format_report(outcomes), "", verdict]))
         return {
             "changed": any(outcome.changed for outcome in outcomes.values()),
@@ -62,6 +72,8 @@ class ActionModule(_api.ApiAction):
             "identity": self.identity(task_vars),
             **build_cluster_arguments(topology, master=master, hosts=task_vars["ansible_play_hosts_all"]),
         }
+        if canary := arguments.get("canary"):
+            arguments |= {"nodes": [arguments["runner"], canary], "cordoned": True}
         outcomes: dict[str, _model.CheckOutcome] = {}
         checks = _model.select_checks(topology["hosts"][master]["kinds"])
         for number, (check, title) in enumerate(checks.items(), 1):

@@ -32,6 +32,14 @@ options:
     description: Number or percentage of the nodes of a pool that are changed at the same time.
     type: str
     default: "1"
+  tests_canaries:
+    description: Whether the canaries that an earlier run has left are tested again.
+    type: bool
+    default: false
+  new_canaries:
+    description: Whether the first node of each pool becomes a canary, if the pool has none.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -42,6 +50,7 @@ RETURN = r"""
 _value:
   description:
     - C(batches) has lists of the ready nodes that get the revision, and C(not_ready) the others that lack it.
+    - C(canaries) has the nodes that have to pass the smoke test. Each is a batch of its own.
     - C(properties) has the nodes whose labels or taints differ, as M(quorate.kubernetes.node) takes them.
     - C(without_pool) has the nodes of pools that are not among O(pools).
   type: dict
@@ -60,11 +69,20 @@ def pool_plan(
     pools: Mapping[str, Pool],
     revisions: Optional[Mapping[str, str]] = None,
     batch: str = "1",
+    tests_canaries: bool = False,
+    new_canaries: bool = False,
 ) -> dict[str, Any]:
     # Ansible loads all filters of a collection at once, also in a run without pools.
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _update_plan
 
-    return _update_plan.plan(to_plain(_input), pools=to_plain(pools), revisions=revisions or {}, batch=batch)
+    return _update_plan.plan(
+        to_plain(_input),
+        pools=to_plain(pools),
+        revisions=revisions or {},
+        batch=batch,
+        tests_canaries=tests_canaries,
+        new_canaries=new_canaries,
+    )
 
 
 class FilterModule:

@@ -71,22 +71,23 @@ options:
         elements: str
   state:
     description:
-      - V(present) sets labels, annotations and taints. The module waits for nodes that have not registered yet.
-      - V(cordoned) marks the nodes as unschedulable.
-      - V(uncordoned) marks them as schedulable again, but only if this module cordoned them. O(force) overrides this.
-      - V(drained) cordons the nodes and evicts their pods. Static pods, finished pods and DaemonSet pods stay.
-      - V(absent) deletes the Node objects, and the pods that are left on them. First drain the nodes and stop their kubelets, or the nodes register
-        again.
-      - V(initialized) waits until a cloud controller manager has initialized the nodes. A node without a provider ID gets the taint that starts
-        this. After a timeout, the taint is removed again.
+      - What to do with the nodes.
     type: str
     choices:
-      - present
-      - cordoned
-      - uncordoned
-      - drained
-      - initialized
-      - absent
+      present: Sets labels, annotations and taints. The module waits for nodes that have not registered yet.
+      cordoned: Marks the nodes as unschedulable.
+      uncordoned:
+        - Marks them as schedulable again, but only if this module cordoned them, and not a canary that has yet to pass its test.
+        - O(force) overrides this.
+      drained: Cordons the nodes and evicts their pods. Static pods, finished pods and DaemonSet pods stay.
+      initialized:
+        - Waits until a cloud controller manager has initialized the nodes.
+        - A node without a provider ID gets the taint that starts this. After a timeout, the taint is removed again.
+      absent:
+        - Deletes the Node objects, and the pods that are left on them.
+        - First drain the nodes and stop their kubelets, or the nodes register again.
+      canary: Internal. Cordons the nodes, and notes that they have to pass the smoke test.
+      canary_passed: Internal. Removes that note, and uncordons the nodes.
     default: present
   wait_ready:
     description:
@@ -270,7 +271,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     },
     "state": {
         "type": "str",
-        "choices": ["present", "cordoned", "uncordoned", "drained", "initialized", "absent"],
+        "choices": ["present", "cordoned", "uncordoned", "drained", "initialized", "absent", "canary", "canary_passed"],
         "default": "present",
     },
     "wait_ready": {"type": "list", "elements": "str", "default": []},
@@ -354,6 +355,8 @@ STATES: Mapping[str, Callable[[_node_apply.NodeEditor], dict[str, Any]]] = {
     "drained": _node_drain.drain_nodes,
     "initialized": initialize,
     "absent": delete,
+    "canary": cordon,
+    "canary_passed": uncordon,
 }
 
 

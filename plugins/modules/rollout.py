@@ -76,6 +76,7 @@ steps:
     replaces_runtime: {description: Whether another container runtime replaces that of the node. That ends all pods, type: bool, returned: always}
     outdated_pods: {description: Internal. Why the step replaces the pods of the node, type: list, elements: str, returned: always}
     rebuilds_runtime: {description: Internal. Whether the container runtime starts again without its data, type: bool, returned: always}
+    canary: {description: Internal. Whether the node has to pass the smoke test, type: bool, returned: always}
     ends_pods: {description: Internal. Whether all pods of the node are ended for any of these reasons, type: bool, returned: always}
     text: {description: The step in words. Do not parse it, type: str, returned: always}
 node_batches:

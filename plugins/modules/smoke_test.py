@@ -46,6 +46,11 @@ options:
       - Largest number of nodes that get pods.
     type: int
     default: 10
+  canary:
+    description:
+      - Name of a node to test in place of those of the play, also if it is cordoned. It is a failure if this node gets no pods.
+    type: str
+    default: ""
   cordoned:
     description:
       - Whether cordoned nodes get pods too.
@@ -135,6 +140,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "image": {"type": "str", "required": True},
     "volume_image": {"type": "str", "default": ""},
     "sample": {"type": "int", "default": 10},
+    "canary": {"type": "str", "default": ""},
     "cordoned": {"type": "bool", "default": False},
     "dns_required": {"type": "bool", "default": True},
     "wait_timeout": {"type": "float", "default": 120},

@@ -80,6 +80,10 @@ options:
         description: Whether it goes on without a few workers that fail.
         type: bool
         default: false
+      tests_canaries:
+        description: Internal. Whether it tests a canary that an earlier run has left, before other workers change.
+        type: bool
+        default: false
       renews_pods:
         description: Whether it replaces outdated pods, on the nodes that it may drain.
         type: bool

@@ -25,6 +25,9 @@ APPLIED = "quorate.io/applied"
 CORDONED_BY = "quorate.io/cordoned-by"
 """Annotation that tells a cordon of the collection from one of a user."""
 
+CANARY = "quorate.io/canary"
+"""Annotation of a node that has to pass the smoke test. Until then, no run uncordons it."""
+
 MANAGER = "quorate-node"
 """The field manager."""
 
@@ -132,8 +135,7 @@ def plan_changes(
     """Return the changes that bring nodes into a state.
 
     Args:
-        state: C(present), C(cordoned), C(uncordoned), C(drained), C(initialized) or C(absent). C(taken_back) undoes
-            C(initialized).
+        state: a state of the module node, or C(taken_back), which undoes C(initialized).
         desired_nodes: the nodes to change.
         nodes: the nodes of the cluster by name.
         by: value of the annotation that marks a cordon of the collection.
@@ -172,8 +174,22 @@ def _build_patch(state: str, node: Mapping[str, Any], desired: WantedNode, *, by
     if state == "taken_back":
         return _cloud_plan.build_take_back_patch(node)
     if state == "uncordoned":
-        return build_uncordon_patch(node, force=force)
+        return {} if is_canary(node) and not force else build_uncordon_patch(node, force=force)
+    if state == "canary_passed":
+        patch = build_uncordon_patch(node, force=force)
+        return _add_annotation(patch, CANARY, None) if is_canary(node) else patch
+    if state == "canary" and not is_canary(node):
+        return _add_annotation(build_cordon_patch(node, by=by), CANARY, "pending")
     return build_cordon_patch(node, by=by)
+
+
+def is_canary(node: Mapping[str, Any]) -> bool:
+    return CANARY in (node.get("metadata", {}).get("annotations") or {})
+
+
+def _add_annotation(patch: Mapping[str, Any], key: str, value: Optional[str]) -> dict[str, Any]:
+    annotations = patch.get("metadata", {}).get("annotations", {})
+    return {**patch, "metadata": {"annotations": {**annotations, key: value}}}
 
 
 def _add_resource_version(patch: Mapping[str, Any], live: Optional[Mapping[str, Any]]) -> dict[str, Any]:

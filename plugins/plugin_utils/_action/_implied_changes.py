@@ -30,6 +30,8 @@ def find_served_by_module(module: str, arguments: Mapping[str, Any], *, host: st
             (host, "component", "etcd"),
             (host, "component", "etcd-events"),
         ]
+    if module == "smoke_test":
+        return [(host, *PODS), (CLUSTER, "pools", "nodes")]
     if module == "timer":
         paths = [f"/etc/systemd/system/{arguments.get('name')}.{suffix}" for suffix in ("service", "timer")]
         paths.extend(arguments.get("files") or ())

@@ -21,7 +21,13 @@ def get_pool(node: NodeSummary) -> str:
 
 
 def plan(
-    nodes: Iterable[NodeSummary], *, pools: Mapping[str, Pool], revisions: Mapping[str, str], batch: str
+    nodes: Iterable[NodeSummary],
+    *,
+    pools: Mapping[str, Pool],
+    revisions: Mapping[str, str],
+    batch: str,
+    tests_canaries: bool = False,
+    new_canaries: bool = False,
 ) -> dict[str, Any]:
     """Compute the result of the filter pool_plan. C(nodes) are those of the module nodes_info."""
     pool_nodes = [node for node in nodes if get_pool(node)]
@@ -29,12 +35,19 @@ def plan(
     outdated = [node for node in known if node["annotations"].get(_model.REVISION) != revisions.get(get_pool(node))]
 
     # An interrupted or failed run has left these cordoned. They come first, so that no more nodes are out of use.
-    resumed = [node["name"] for node in known if node["cordoned_by"] and node["ready"]]
-    batches = [resumed] if resumed else []
-    to_update = [node for node in outdated if node["ready"] and node["name"] not in resumed]
+    resumed = [node for node in known if node["cordoned_by"] and node["ready"]]
+    to_update = [node for node in outdated if node["ready"] and not node["cordoned_by"]]
+    canaries = [node for node in known if _node_plan.CANARY in node["annotations"]] if tests_canaries else []
+    if new_canaries:
+        canaries = _add_canaries(canaries, candidates=[*resumed, *to_update])
+
+    batches = [[node["name"]] for node in canaries]
+    if names := [node["name"] for node in resumed if node not in canaries]:
+        batches.append(names)
     for pool in pools:
-        names = [node["name"] for node in to_update if get_pool(node) == pool]
-        batches += _rollout_plan.split_into_batches(names, batch)
+        tested = [node["name"] for node in canaries if get_pool(node) == pool]
+        names = [node["name"] for node in to_update if get_pool(node) == pool and node["name"] not in tested]
+        batches += _rollout_plan.split_into_batches([*tested, *names], batch, canaries=tested)[len(tested) :]
 
     properties = []
     for node in known:
@@ -43,10 +56,20 @@ def plan(
             properties.append(wanted)
     return {
         "batches": batches,
+        "canaries": [node["name"] for node in canaries],
         "not_ready": [node["name"] for node in outdated if not node["ready"]],
         "properties": properties,
         "without_pool": [node["name"] for node in pool_nodes if get_pool(node) not in pools],
     }
+
+
+def _add_canaries(canaries: list[NodeSummary], *, candidates: Iterable[NodeSummary]) -> list[NodeSummary]:
+    """Add the first candidate of each pool that has no canary."""
+    chosen = list(canaries)
+    for node in candidates:
+        if all(get_pool(node) != get_pool(canary) for canary in chosen):
+            chosen.append(node)
+    return chosen
 
 
 def _has_properties(node: NodeSummary, wanted: Mapping[str, Any]) -> bool:

@@ -36,7 +36,11 @@ NOUNS = {"authority": "CA", "folder": "directory"}
 PLURALS = {"directory": "directories"}
 INTERRUPTIONS = ("restart", "stop", "drain", "end_pods", "rebuild")
 
-ACTIONS = {"end_pods": "end all pods", "etcd_quorum": "transfer the etcd leadership"}
+ACTIONS = {
+    "canary": "cordon the canary for its smoke test",
+    "end_pods": "end all pods",
+    "etcd_quorum": "transfer the etcd leadership",
+}
 """The whole phrase for an action. That of a change which nobody has described is its module."""
 PHRASES = {
     ("node", "cloud provider"): "have the cloud provider initialize the node",

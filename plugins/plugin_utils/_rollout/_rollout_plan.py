@@ -54,6 +54,7 @@ CONDITIONS: Mapping[str, str] = {
 }
 """What the run waits for around a step of each stage, in words for the printed plan."""
 DRAIN_CONDITION = "before, its pods have moved; "
+CANARY_CONDITION = "it is the canary, and has to pass the smoke test"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -72,6 +73,7 @@ class RolloutStep:
         outdated_pods: why the step replaces the pods of the node.
         rebuilds_runtime: whether the container runtime starts again without its data.
         ends_pods: whether all pods of the node are ended, for any of these reasons.
+        canary: whether the node has to pass the smoke test afterwards.
     """
 
     stage: str
@@ -85,10 +87,13 @@ class RolloutStep:
     outdated_pods: Sequence[str] = dataclasses.field(default_factory=list)
     rebuilds_runtime: bool = False
     ends_pods: bool = False
+    canary: bool = False
 
 
 def describe_step(step: RolloutStep) -> str:
     """Describe a step for the printed plan."""
+    if step.canary and not step.actions:
+        return f"{step.host}: {CANARY_CONDITION}"
     by_action: dict[str, list[str]] = {}
     for component, action in step.actions.items():
         by_action.setdefault(action, []).append(component)
@@ -99,6 +104,8 @@ def describe_step(step: RolloutStep) -> str:
     conditions = CONDITIONS[step.stage]
     if step.drained:
         conditions = DRAIN_CONDITION + conditions
+    if step.canary:
+        conditions += f"; {CANARY_CONDITION}"
     return f"{step.host}: {change}; {conditions}"
 
 
@@ -138,6 +145,7 @@ class HostPlan:
         certificates: whether its certificates or CA bundles change.
         outdated_pods: why the run replaces the pods of the node.
         rebuilds_runtime: whether the container runtime starts again without its data.
+        canary: whether the worker has to pass the smoke test before others change.
     """
 
     etcd: str = _plan.UNCHANGED
@@ -157,12 +165,13 @@ class HostPlan:
     certificates: bool = False
     outdated_pods: Sequence[str] = dataclasses.field(default_factory=list)
     rebuilds_runtime: bool = False
+    canary: bool = False
 
     @property
     def needs_order(self) -> bool:
         """Whether the plan may interrupt the cluster, so that the host has to wait for its turn."""
         changes_member = any(action in (JOIN, _plan.RESTART) for action in (self.etcd, self.events))
-        return changes_member or self.interrupts_control_plane or self.interrupts_node
+        return changes_member or self.interrupts_control_plane or self.interrupts_node or self.canary
 
     @property
     def interrupts_control_plane(self) -> bool:
@@ -274,11 +283,12 @@ def _plan_controllers(masters: Mapping[str, Mapping[str, str]], cluster: Rollout
 
 
 def _plan_nodes(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
-    """Restart the nodes of the masters one at a time, and then the workers in batches."""
-    hosts = [host for host in sorted(plans) if _has_restart(plans[host].node)]
+    """Restart the nodes of the masters and the canaries one at a time, and then the other workers in batches."""
+    hosts = [host for host in sorted(plans) if _has_restart(plans[host].node) or plans[host].canary]
     masters = [host for host in hosts if host in cluster.masters]
     workers = [host for host in hosts if host not in cluster.masters]
-    batch_numbers = _assign_batches(masters, workers, size=cluster.batch)
+    canaries = [host for host in workers if plans[host].canary]
+    batch_numbers = _assign_batches(masters, workers, size=cluster.batch, canaries=canaries)
     return [_build_node_step(number, host, plans[host]) for host, number in batch_numbers.items()]
 
 
@@ -299,10 +309,12 @@ def _plan_reboots(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> lis
     ]
 
 
-def _assign_batches(serial_hosts: Sequence[str], workers: Sequence[str], *, size: str) -> dict[str, int]:
+def _assign_batches(
+    serial_hosts: Sequence[str], workers: Sequence[str], *, size: str, canaries: Sequence[str] = ()
+) -> dict[str, int]:
     """Return the batch number of each host. The serial hosts come first, each in a batch of its own."""
     numbers = {host: number for number, host in enumerate(serial_hosts)}
-    for number, batch in enumerate(split_into_batches(workers, size), start=len(serial_hosts)):
+    for number, batch in enumerate(split_into_batches(workers, size, canaries=canaries), start=len(serial_hosts)):
         numbers.update(dict.fromkeys(batch, number))
     return numbers
 
@@ -323,6 +335,7 @@ def _build_node_step(number: int, host: str, plan: HostPlan) -> RolloutStep:
         outdated_pods=plan.outdated_pods,
         rebuilds_runtime=plan.rebuilds_runtime,
         ends_pods=plan.ends_pods,
+        canary=plan.canary,
     )
 
 
@@ -346,8 +359,11 @@ def read_batch_size(variables: Sequence[Mapping[str, Any]]) -> str:
     return "1"
 
 
-def split_into_batches(hosts: Sequence[str], size: str) -> list[list[str]]:
-    """Split workers into a first batch of one, and batches of C(size), which has the format of Ansible's C(serial)."""
+def split_into_batches(hosts: Sequence[str], size: str, *, canaries: Sequence[str] = ()) -> list[list[str]]:
+    """Split workers into a first batch of one, and batches of C(size), which has the format of Ansible's C(serial).
+
+    If some of them are canaries, these come first, each in a batch of its own.
+    """
     if not hosts:
         return []
     setting = str(size).strip()
@@ -358,5 +374,7 @@ def split_into_batches(hosts: Sequence[str], size: str) -> list[list[str]]:
     else:
         count = int(setting)
     count = max(1, count)
-    later_batches = [list(hosts[start : start + count]) for start in range(1, len(hosts), count)]
-    return [[hosts[0]], *later_batches]
+    first = canaries or hosts[:1]
+    others = [host for host in hosts if host not in first]
+    later_batches = [others[start : start + count] for start in range(0, len(others), count)]
+    return [[host] for host in first] + later_batches

@@ -290,6 +290,7 @@ def plan_changes(
         change_nodes=select(lambda plan: choose_host_action(plan.node) != UNCHANGED),
         start_nodes=select(lambda plan: choose_host_action(plan.node) == START),
         uncordon_nodes=select(lambda plan: plan.cordoned and not plan.interrupts_node),
+        canaries=select(lambda plan: plan.canary),
         resume_reboot=select(lambda plan: plan.rebooted and not plan.reboot),
         interrupt_etcd=[name for name in interrupt_etcd if name in topology["etcd"]],
         interrupt_control_plane=[name for name in interrupt_control_plane if name in topology["masters"]],

@@ -14,7 +14,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._node_plan import CORDONED_BY
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._node_plan import CORDONED_BY, is_canary
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
@@ -110,8 +110,8 @@ def get_boot_id(observation: Observation) -> str:
 
 
 def _is_cordoned(node: Mapping[str, Any]) -> bool:
-    """Whether a run may have cordoned the node. The module node checks who cordoned it, before it uncordons it."""
-    if not node or not node["spec"].get("unschedulable"):
+    """Whether a run may have left the node cordoned by accident. The module node checks who cordoned it."""
+    if not node or not node["spec"].get("unschedulable") or is_canary(node):
         return False
     return CORDONED_BY in (node["metadata"].get("annotations") or {})
 
@@ -145,6 +145,21 @@ def with_drains(
         if name in nodes and plan.interrupts_node:
             updated[name] = dataclasses.replace(plan, drain=is_drained(hostvars[name], drain=drain))
     return updated
+
+
+def find_canaries(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
+    """Return the workers that an earlier run has made canaries, and that have not passed the smoke test."""
+    workers = set(topology["nodes"]).difference(topology["masters"]).intersection(observations)
+    return [name for name in sorted(workers) if is_canary(observations[name].get("node") or {})]
+
+
+def choose_canary(topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan]) -> list[str]:
+    """Return the first worker that restarts and has C(upgrade_canary), if there is one."""
+    for name in sorted(plans):
+        is_candidate = name not in topology["masters"] and plans[name].interrupts_node
+        if is_candidate and boolean(hostvars[name].get("upgrade_canary", False)):
+            return [name]
+    return []
 
 
 def is_drained(variables: Mapping[str, Any], *, drain: bool) -> bool:

@@ -30,6 +30,7 @@ class Playbook:
     renews_pods: bool = False  # whether it replaces outdated pods, on the nodes that it may drain
     manages_addons: bool = False  # whether it applies addons_extra, and deletes add-ons
     upgrades: bool = False  # whether packages that the inventory does not name get newer defaults
+    tests_canaries: bool = False  # whether it tests a canary that an earlier run has left, before other workers change
     keeps_etcd: bool = False  # whether the members of etcd stay as they are
     replaces_etcd: bool = False  # whether it replaces their data
     changes_passphrases: bool = False  # whether rotate_former_passphrases also open keys and archives
@@ -86,6 +87,7 @@ class Survey:
     other_version: Hosts = ()  # run a component in another version than the inventory wants
     renew_pods: Hosts = ()  # have outdated pods, and the playbook may drain them for that
     rebuild_runtime: Hosts = ()  # are named in container_runtime_rebuild
+    canaries: Hosts = ()  # of an earlier run, which have yet to pass the smoke test
     prepare_system: Hosts = ()  # lack a command, or run a firewall
     with_options: Hosts = ()  # only run etcd, and have or want optional components
     with_events: Hosts = ()  # their member of the etcd for Events is compared
@@ -129,6 +131,7 @@ class Changes:
     change_nodes: Hosts = ()  # start or restart
     start_nodes: Hosts = ()
     uncordon_nodes: Hosts = ()
+    canaries: Hosts = ()
     resume_reboot: Hosts = ()
     interrupt_etcd: Hosts = ()  # restart or reboot, so their order depends on the leader
     interrupt_control_plane: Hosts = ()

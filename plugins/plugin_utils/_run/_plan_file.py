@@ -89,6 +89,8 @@ def list_host_changes(host: str, plan: HostPlan) -> list[Change]:
         changes.append(Change(host, "node", "pods", "end_pods"))
     if plan.rebuilds_runtime:
         changes.append(Change(host, "node", "container runtime", "rebuild"))
+    if plan.canary:
+        changes.append(Change(host, "node", "pods", "canary"))
     if plan.cordoned:
         changes.append(Change(host, "node", "pods", "uncordon"))
     return changes

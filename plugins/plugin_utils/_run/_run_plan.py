@@ -51,10 +51,13 @@ def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:
     failed_set = set(failed)
     # If no host differs, or all that differ have failed, there is nothing more to decide.
     nothing_to_compare = "unchanged" in plan["decided"] and failed_set.issuperset(survey["to_compare"])
+    canaries = {*survey["canaries"], *plan["changes"]["canaries"]}
+    failed_nodes = _get_group(variables, FAILED_NODES)
     run = {
         "absent": [*survey["absent"], *failed],
         "failed": failed,
-        "failed_nodes": _get_group(variables, FAILED_NODES),
+        "failed_nodes": failed_nodes,
+        "has_failed_canary": not canaries.isdisjoint([*failed, *failed_nodes]),
         "has_hooks": not set(plan["cluster"]["hooks"]).isdisjoint(variables.get("__cluster_hooks") or ()),
         "has_order_file": bool(variables.get("upgrade_plan_file")),
         "has_planned": "changes" in plan["decided"] or nothing_to_compare,

@@ -26,6 +26,14 @@
     wait_timeout: "{{ workers_drain_timeout | default(300) }}"
   when: __pools_drains and __pools_now.nodes | length > 0
 
+- name: Mark the canary
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.smoke_test
+    tasks_from: mark_canary
+  vars:
+    __smoke_test_canary: "{{ __pools_batch[0] }}"
+  when: __pools_batch[0] in __pools_plan.canaries
+
 - name: "Release the revision to {{ __pools_batch | join(', ') }}"
   quorate.kubernetes.pool_nodes:
     server: "{{ __pools_server }}"
@@ -44,3 +52,11 @@
     nodes: "{{ __pools_released.nodes }}"
     state: uncordoned
   when: __pools_released.nodes | length > 0
+
+- name: Test the canary
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.smoke_test
+    tasks_from: test_canary
+  vars:
+    __smoke_test_canary: "{{ __pools_batch[0] }}"
+  when: __pools_batch[0] in __pools_plan.canaries

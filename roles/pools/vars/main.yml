@@ -11,7 +11,9 @@ __pools_approver_runs: >-
   {{ (ansible_facts.host_observation.components['pool-approver'] | default({})).get('unit', {}).get('active') == 'active' }}
 
 __pools_plan: >-
-  {{ __pools_staying | quorate.kubernetes.pool_plan(pools=cluster_topology.pools, revisions=__pools_revisions, batch=pools_batch) }}
+  {{ __pools_staying | quorate.kubernetes.pool_plan(pools=cluster_topology.pools, revisions=__pools_revisions, batch=pools_batch,
+  tests_canaries=__pools_playbook.tests_canaries, new_canaries=__pools_playbook.upgrades and upgrade_canary | default(false) | bool) }}
+__pools_playbook: "{{ lookup('quorate.kubernetes.plan', 'cluster.playbook') }}"
 # The playbook remove has drained the nodes that leave, and they have to stay cordoned.
 __pools_staying: "{{ __pools_read.nodes | rejectattr('name', 'in', remove_plan.deleted | default([]) | map(attribute='name') | list) | list }}"
 __pools_revisions: "{{ __pools_published.revisions | default({}) }}"

@@ -14,3 +14,6 @@ smoke_test_image: "{{ addons_coredns_image | default(cluster_topology.images.cor
 # PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 smoke_test_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 smoke_test_pki_passphrase: "{{ pki_passphrase | default('') }}"
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__smoke_test_canary: ""  # the name of its Node

@@ -1,6 +1,7 @@
 ---
 - name: Test the cluster with pods, and remove them
   quorate.kubernetes.smoke_test:
+    canary: "{{ __smoke_test_canary }}"
     cordoned: "{{ smoke_test_cordoned }}"
     dns_required: "{{ addons_coredns | default(omit) }}"
     image: "{{ smoke_test_image }}"

@@ -5,6 +5,9 @@ upgrade_drain: true
 # Workers that are changed at the same time, after the first one: a number, or a percentage. The first worker by name decides for all.
 upgrade_batch: "{{ workers_batch | default(1) }}"
 
+# Whether the first worker that the playbook upgrade changes has to pass the smoke test before the next one is touched.
+upgrade_canary: false
+
 # Number of nodes that may fail before the upgrade stops.
 upgrade_max_failures: 0
 

@@ -22,6 +22,12 @@ argument_specs:
           - Workers that are changed at the same time, after the first one. A number, or a percentage of the workers that change.
           - By default C(workers_batch). If workers have different values, the first worker by name decides for all.
         type: raw
+      upgrade_canary:
+        description:
+          - Whether the first worker that the playbook upgrade changes has to pass the smoke test before the next one is touched.
+          - So does the first node of each pool. To choose the worker, set it only for that host.
+        type: bool
+        default: false
       upgrade_max_failures:
         description:
           - Number of nodes that may fail before the upgrade stops.

@@ -1,4 +1,11 @@
 ---
+- name: Stop if the canary has failed
+  ansible.builtin.fail:
+    msg: |-
+      No further node was changed, because the canary has failed.
+      {{ (__upgrade_failed + lookup('quorate.kubernetes.plan', 'left_out')) | quorate.kubernetes.failure_report(hostvars) }}
+  when: lookup('quorate.kubernetes.plan', 'run.has_failed_canary')
+
 - name: Stop if too many nodes have failed
   ansible.builtin.assert:
     that: __upgrade_failed | length <= upgrade_max_failures | int

@@ -271,6 +271,14 @@ class Server(Member):
         result = {**_node_plan.build_result(changes), "waiting": [], "daemonset_pods": [], "not_ready": late}
         return {**result, "failed": True, "msg": ". ".join(late.values())} if late and not given.get(CHECK) else result
 
+    def smoke_test(self, given):
+        """Played nodes have no pods. Those with C(fails_smoke_test) in their state fail."""
+        self._server(given)
+        broken = [name for name in given["nodes"] if self.other(name).state.get("fails_smoke_test")]
+        findings = [{"nodes": [name], "what": "a pod does not start", "cause": ""} for name in broken]
+        working = [name for name in given["nodes"] if name not in broken]
+        return {"outcome": {"nodes": working, "summary": "", "findings": findings, "skipped": False, "changed": False}}
+
     def nodes_info(self, given):
         self._server(given)
         result = {"nodes": _node_plan.summarize_nodes(self.nodes().values())}

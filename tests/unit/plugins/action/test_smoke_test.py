@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.kubernetes.plugins.action import smoke_test
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import FAILED, PASSED, CheckOutcome
 
 TOPOLOGY = {
     "hosts": {
@@ -19,3 +20,8 @@ def test_nodes_of_the_limit_and_the_master_are_tested_by_their_node_names() -> N
     assert arguments["nodes"] == ["master-1", "worker-2"]
     assert arguments["runner"] == "master-1"
     assert arguments["api_servers"] == {"master-1": "https://192.0.2.1:6443"}
+
+
+def test_canary_that_is_too_full_for_pods_does_not_pass() -> None:
+    assert smoke_test.require_canary(CheckOutcome(["m1"], ""), "w1").state == FAILED
+    assert smoke_test.require_canary(CheckOutcome(["m1", "w1"], ""), "w1").state == PASSED

@@ -334,3 +334,14 @@ def test_summary_says_since_when_a_node_is_not_ready() -> None:
 )
 def test_error_after_the_timeout(name: str, text: str) -> None:
     assert _node_plan.format_wait_failure(name, ["pod a/b: budget"], seconds=5).startswith(text)
+
+
+@pytest.mark.parametrize("cordoned_by_user", [False, True])
+def test_canary_stays_cordoned_until_it_has_passed(cordoned_by_user: bool) -> None:
+    live: Any = node(spec={"unschedulable": cordoned_by_user})
+    seen = []
+    for state in ("canary", "uncordoned", "canary_passed"):
+        for change in _node_plan.plan_changes(state, [_node_plan.WantedNode("w1")], {"w1": live}, by="me", force=False):
+            live = change.after
+        seen.append((_node_plan.is_canary(live), bool(live["spec"].get("unschedulable"))))
+    assert seen == [(True, True), (True, True), (False, cordoned_by_user)]

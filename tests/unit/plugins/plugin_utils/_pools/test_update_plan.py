@@ -34,3 +34,24 @@ def test_cordoned_nodes_come_first_and_each_pool_begins_with_one():
     plan = _update_plan.plan(nodes, pools={"web": POOL, "db": POOL}, revisions={"web": "new", "db": "new"}, batch="2")
     assert plan["batches"] == [["web-5"], ["web-1"], ["web-2", "web-3"], ["web-4"], ["db-1"]]
     assert (plan["not_ready"], plan["without_pool"]) == (["web-7"], ["former-1"])
+
+
+def plan_canaries(nodes, **options):
+    revisions = {"web": "new", "db": "new"}
+    plan = _update_plan.plan(nodes, pools={"web": POOL, "db": POOL}, revisions=revisions, batch="2", **options)
+    return plan["canaries"], plan["batches"]
+
+
+def test_each_pool_gets_a_canary_and_a_drained_node_is_preferred():
+    nodes = [node("web-1"), node("web-2"), node("web-3", cordoned_by="quorate"), node("db-1"), node("db-2")]
+    canaries, batches = plan_canaries(nodes, tests_canaries=True, new_canaries=True)
+    assert canaries == ["web-3", "db-1"]
+    assert batches == [["web-3"], ["db-1"], ["web-1", "web-2"], ["db-2"]]
+
+
+def test_canary_of_an_earlier_run_comes_first_even_if_it_is_not_ready():
+    annotations = {_model.REVISION: "new", "quorate.io/canary": "pending"}
+    nodes = [node("web-1"), node("web-2", annotations=annotations, ready=False)]
+    assert plan_canaries(nodes, tests_canaries=True) == (["web-2"], [["web-2"], ["web-1"]])
+    assert plan_canaries(nodes, tests_canaries=True, new_canaries=True) == (["web-2"], [["web-2"], ["web-1"]])
+    assert plan_canaries(nodes) == ([], [["web-1"]])
