@@ -142,8 +142,11 @@ def _select_releases(arguments: Mapping[str, Any], topology: Topology, pins: _pi
         )
 
     kinds = _collect_host_kinds(topology)
+    version_sets = [topology["versions"], topology["upgrade_versions"]]
+    if trial_version := _cluster_topology.get_trial_version(topology):
+        version_sets.append({**topology["versions"], "kubernetes": trial_version})
     releases = []
-    for versions in (topology["versions"], topology["upgrade_versions"]):
+    for versions in version_sets:
         releases += _pin_plan.find_unpinned_releases(
             pins,
             catalogue=catalogue,

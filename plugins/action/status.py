@@ -162,7 +162,7 @@ def _parse_host(topology: Topology, name: str, variables: Mapping[str, Any]) -> 
         login=build_ssh_destination(name, variables),
         wanted=topology["hosts"][name],
         plugin=topology["network"]["plugin"],
-        binary_directories=topology["binaries"].values(),
+        binary_directories=[*topology["binaries"].values(), topology["control_plane"]["directory"]],
     )
 
 

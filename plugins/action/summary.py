@@ -11,6 +11,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _new_hosts, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan
@@ -48,6 +49,14 @@ def _suggest_after_build(
         steps.append(f"Use the cluster: kubectl --kubeconfig {shlex.quote(kubeconfigs[0])} get nodes")
     steps.append(f"Test it with pods: {_format_command('quorate.kubernetes.smoke_test', task_vars)}")
     return steps
+
+
+def _suggest_in_trial(topology: _cluster_topology.Topology | None, task_vars: Mapping[str, Any]) -> list[str]:
+    """Return the two ways out of a trial, if the playbook upgrade leaves the cluster in one."""
+    version = _cluster_topology.get_trial_version(topology) if topology else ""
+    if not version or not _run_plan.load().cluster.playbook.upgrades:
+        return []
+    return _trial.describe_ways_out(version, command=_format_command("quorate.kubernetes.upgrade", task_vars))
 
 
 def _format_command(playbook: str, task_vars: Mapping[str, Any]) -> str:
@@ -91,6 +100,7 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
         # A restore on empty masters looks like a new cluster, but has its own next step.
         playbook_steps = [step for step in arguments["next"] if step]
         next_steps.extend(playbook_steps or _suggest_after_build(topology, changes, task_vars))
+        next_steps.extend(_suggest_in_trial(topology, task_vars))
     elif changes:
         next_steps.append(_suggest_after_check(topology))
     next_steps.extend(dict.fromkeys(_run_folder.read_entries(NOTED)))

@@ -41,6 +41,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _pool_checks,
     _schema_checks,
     _topology,
+    _trial_checks,
     _version_checks,
     _versions,
 )
@@ -167,7 +168,10 @@ class _CheckState:
 
     @property
     def playbook(self) -> _model.Playbook:
-        return _model.Playbook(**self.arguments["playbook"])
+        playbook = _model.Playbook(**self.arguments["playbook"])
+        if self.inventory.trial.keeps_nodes:
+            return dataclasses.replace(playbook, drains=False, renews_pods=False)
+        return playbook
 
 
 def _list_other_passphrases(parsed: _reader.ParsedInventory, arguments: Mapping[str, Any]) -> list[str]:
@@ -404,6 +408,7 @@ class ActionModule(_base.LocalAction):
         pool_kinds = _pool_settings.list_pool_kinds(
             inventory, templar=self._templar, task_vars=state.task_vars, folder=state.inventory_directory
         )
+        templates = _templates.Templates(self, state.task_vars)
         topology = _topology.build_topology(
             inventory,
             # Cached facts of earlier runs have another ID and are ignored.
@@ -412,6 +417,7 @@ class ActionModule(_base.LocalAction):
             inventory_directory=state.inventory_directory,
             remote=state.remote,
             pool_kinds=pool_kinds,
+            trial_refusals=_trial_checks.find_refusals(inventory, read_template=templates.source),
         )
         _run_plan.save(_decide.begin_plan(topology, state.groups, state.playbook))
         return {"topology": topology, "converted": _list_variables_to_convert(state)}
@@ -499,6 +505,7 @@ def _check_inventory(state: _CheckState) -> None:
         state.problems += _host_values.find_problems(inventory)
     extra_names = _ansible.get_extra_variable_names(state.task_vars["hostvars"])
     state.problems += _runtime_rebuild.check(state.variables.values(), nodes=inventory.nodes, extra=extra_names)
+    state.problems += _trial_checks.check_variable(inventory, upgrades=state.playbook.upgrades, extra=extra_names)
     state.problems += _other_tools.find_problems(
         inventory, found=state.parsed.other_installer_settings, given=settings.given
     )

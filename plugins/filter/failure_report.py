@@ -40,6 +40,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _restarts
 
@@ -54,9 +55,18 @@ def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:
         limit=str(options.get("subset") or ""),
         version=str(topology["versions"]["kubernetes"]) if topology else "",
         only=topology.get("upgrade_only", []) if topology else [],
+        trial=_get_trial_request(topology),
     )
     restarts = _restarts.collect_restarts(_observation.get_for_cluster(topology, hostvars)) if topology else []
     return _failure.format_report(results, command=command, restarted=_restarts.summarize(restarts))
+
+
+def _get_trial_request(topology: _cluster_topology.Topology | None) -> str:
+    """Return the value of upgrade_trial that repeats this run."""
+    trial = topology.get("trial") if topology else None
+    if not trial:
+        return ""
+    return trial["version"] if trial["request"] == _trial.BEGIN else trial["request"]
 
 
 def _find_topology(hosts: Sequence[str], hostvars: Mapping[str, Any]) -> _cluster_topology.Topology | None:

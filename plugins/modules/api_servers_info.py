@@ -20,7 +20,7 @@ extends_documentation_fragment:
 options:
   at_least:
     description:
-      - Minimum Kubernetes version. The module fails if an API server runs an older minor version.
+      - Minimum Kubernetes version. The module fails if an API server runs or emulates an older minor version.
       - API servers that do not respond are ignored. O(certificate) and O(key) are needed, because reading the version can need authentication.
     type: str
   certificate:
@@ -113,7 +113,7 @@ def read_versions(servers: Mapping[str, str], *, ca: str, certificate: str, key:
     with ThreadPoolExecutor(max_workers=max(1, len(servers))) as pool:
         answers = list(pool.map(lambda url: _http.send_request(f"{url}/version", context=context), servers.values()))
     return {
-        name: str(json.loads(answer.body)["gitVersion"])
+        name: _api_servers.read_effective_version(json.loads(answer.body))
         for name, answer in zip(servers, answers)
         if answer.status == 200
     }

@@ -92,6 +92,10 @@ options:
     description:
       - Directory on the control node, for O(source=directory).
     type: path
+  trial_version:
+    description:
+      - Internal. A second version of Kubernetes, of which masters get the control plane.
+    type: str
   unpacked_bundle:
     description:
       - Internal. An unpacked bundle on the control node. It replaces O(directory), and its files must have the checksums of its manifest.
@@ -294,6 +298,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "source": {"type": "str", "choices": ["official", "mirror", "directory"], "default": "official"},
     "mirror": {"type": "str"},
     "directory": {"type": "path"},
+    "trial_version": {"type": "str"},
     "unpacked_bundle": {"type": "path"},
     "cache": {"type": "path", "default": "~/.cache/quorate/downloads"},
     "delivery": {"type": "str", "choices": ["push", "pull"], "default": "push"},

@@ -78,6 +78,7 @@ servers:
   type: dict
   contains:
     version: {description: Its version. Empty if it is not ready., returned: always, type: str, sample: 1.37.1}
+    emulated: {description: The older minor version that it emulates., returned: if it does, type: str, sample: "1.36"}
     cause: {description: Why it is not ready. Empty if it is ready., returned: always, type: str}
 nodes:
   description: The nodes, as M(quorate.kubernetes.nodes_info) returns them.
@@ -151,13 +152,14 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _observe as _addons
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client as _etcd_client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _api_servers,
     _cluster_state,
     _lease,
     _node_plan,
     _readiness,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe, _reader
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
@@ -310,7 +312,10 @@ def _read_server(client: _kubernetes_client.Client) -> dict[str, str]:
         response = client.request("GET", _kubernetes_client.ApiPath("version"))
     except _kubernetes_client.KubernetesError as error:
         return {"version": "", "cause": str(error)}
-    return {"version": str(response["gitVersion"]).lstrip("v"), "cause": ""}
+    server = {"version": str(response["gitVersion"]).lstrip("v"), "cause": ""}
+    if emulated := _api_servers.read_emulated_version(response):
+        server["emulated"] = emulated
+    return server
 
 
 def run(parameters: Mapping[str, Any]) -> dict[str, Any]:

@@ -169,6 +169,22 @@ class Remote(TypedDict, total=False):
     has_newer_keys: bool
 
 
+class Trial(TypedDict):
+    """The trial of the next minor version. Without one, all fields are empty."""
+
+    request: str  # of this run: begin, rollback or complete
+    version: str  # of the binaries that the control plane runs in place of versions.kubernetes
+    emulated: str  # the minor version that they emulate; also set after a rollback, which may be unfinished
+    refusals: list[str]  # why the inventory or the request does not fit the trial
+
+
+class ControlPlane(TypedDict):
+    """How the API server, the controller manager and the scheduler are started."""
+
+    directory: str  # of their binaries
+    flags: dict[str, str]  # that these binaries need in a trial
+
+
 class Topology(TypedDict):
     """The cluster that the inventory and the records describe."""
 
@@ -190,6 +206,8 @@ class Topology(TypedDict):
     upgrade_only: list[str]  # the packages to which it is restricted; empty for all
     packages: list[str]  # those that a host or a pool needs
     binaries: dict[str, str]  # the directory of each package on the hosts
+    trial: Trial
+    control_plane: ControlPlane
     images: dict[str, dict[str, str]]  # the reference of each image, by the value of artifacts_images
     # Likewise those that only a bundle brings, with their version, by package.
     further_images: dict[str, dict[str, str]]
@@ -232,6 +250,12 @@ class Topology(TypedDict):
 def get_topology(variables: Mapping[str, Any]) -> Topology:
     """Return the topology from the variables of a task or a host."""
     return cast(Topology, variables[FACT])
+
+
+def get_trial_version(topology: Topology) -> str:
+    """Return the version of Kubernetes that the control plane runs on trial; empty if there is none."""
+    trial = topology.get("trial")
+    return trial["version"] if trial else ""
 
 
 def find_topology(variables: Mapping[str, Any]) -> Topology | None:

@@ -10,13 +10,17 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+import yaml
+
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import parse_minor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _schema
 from lab import golang, paths, programs
 from lab.process import LabError, run
 from lab.versions import LOCKS, minor
 
 READER = Path(__file__).parent / "schema_reader"
+GATE_HISTORY = "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"
 TIMEOUT = 1800
 PACKAGES = sorted({program.package for program in _schema.PROGRAMS})
 # Libraries add these to kube-proxy, where they configure nothing.
@@ -59,10 +63,22 @@ def generate(package: str, version: str, cache: paths.Cache) -> Path:
     if package == "kubernetes":
         for name, flags in schema["flags"].items():
             schema["flags"][name] = {flag.replace("_", "-"): kind for flag, kind in flags.items()}
+        module = run([go, "list", "-m", "-f={{.Dir}}", "k8s.io/kubernetes"], env=target, cwd=lock, timeout=TIMEOUT)
+        schema["former_alpha_gates"] = list_former_alpha_gates(Path(module.stdout.strip()), version)
     path = _schema.get_path(package, version)
     path.write_text(json.dumps({**schema, "version": version}, indent=1, sort_keys=True) + "\n", encoding="utf-8")
     _schema.load.cache_clear()
     return path
+
+
+def list_former_alpha_gates(source: Path, version: str) -> list[str]:
+    """The feature gates of a release of Kubernetes that were alpha in the minor version before."""
+    names = []
+    for gate in yaml.safe_load((source / GATE_HISTORY).read_text(encoding="utf-8")):
+        earlier = [spec for spec in gate["versionedSpecs"] if parse_minor(spec["version"]) < parse_minor(version)]
+        if earlier and earlier[-1]["preRelease"] == "Alpha":
+            names.append(gate["name"])
+    return sorted(names)
 
 
 def compare_with_help(version: str, binaries: Path) -> Iterator[str]:

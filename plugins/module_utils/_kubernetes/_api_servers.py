@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 
@@ -27,6 +28,20 @@ def find_stop_problem(causes: Mapping[str, str]) -> str:
         "At most one is ever taken down: bring the others back, "
         "or take them out of the inventory, and run again."
     )
+
+
+def read_emulated_version(answer: Mapping[str, Any]) -> str:
+    """Return the older minor version that an API server emulates, by its answer to /version; empty if none."""
+    minor = answer.get("emulationMinor")
+    if not minor or minor == answer["minor"]:
+        return ""
+    return f"{answer['emulationMajor']}.{minor}"
+
+
+def read_effective_version(answer: Mapping[str, Any]) -> str:
+    """Return the version that counts for the skew policy, by the answer of an API server to /version."""
+    emulated = read_emulated_version(answer)
+    return f"{emulated}.0" if emulated else str(answer["gitVersion"])
 
 
 def find_node_version_problem(versions: Mapping[str, str], *, wanted: str) -> str:

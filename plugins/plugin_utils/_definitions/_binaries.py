@@ -8,6 +8,7 @@ C(settings) are the arguments of the module artifacts.
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Mapping
 from typing import Any
 
@@ -19,6 +20,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import ArtifactResolver
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import KUBERNETES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 
 
@@ -42,11 +45,25 @@ def expand(
         )
 
     packages = settings["packages"]
-    wanted = _plan.expand_catalogue(packages, build_target(frozenset(settings["kinds"])))
+    target = build_target(frozenset(settings["kinds"]))
+    wanted = _plan.expand_catalogue(packages, target)
     # Only for packages that this host needs, because only these must have a version.
     needed = {artifact.package for artifact in wanted}
     needed_packages = {name: package for name, package in packages.items() if name in needed}
-    return wanted, _plan.expand_catalogue(needed_packages, build_target(None))
+    everything = _plan.expand_catalogue(needed_packages, build_target(None))
+    on_trial = _expand_trial(packages, target, version=settings.get("trial_version") or "")
+    return wanted + on_trial, everything + on_trial
+
+
+def _expand_trial(
+    packages: Mapping[str, Any], target: _plan.ArtifactTarget, *, version: str
+) -> tuple[_plan.Artifact, ...]:
+    """Return the binaries of a trial. A master has those of the cluster too, so a rollback downloads nothing."""
+    if not version or KUBERNETES not in packages or version == target.versions[KUBERNETES]:
+        return ()
+    target = dataclasses.replace(target, versions={KUBERNETES: version})
+    artifacts = _plan.expand_catalogue({KUBERNETES: packages[KUBERNETES]}, target)
+    return tuple(artifact for artifact in artifacts if artifact.file in _trial.COMPONENTS)
 
 
 def build_resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str, check: bool) -> ArtifactResolver:

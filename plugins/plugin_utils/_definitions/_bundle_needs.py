@@ -75,13 +75,15 @@ def list_version_sets(topology: Topology, further: Sequence[str], *, pinned: Col
     """Return each set of package versions that a bundle has to serve.
 
     These are the versions that run, those of site, of upgrade, and of an upgrade to each further version of Kubernetes.
-    C(pinned) are the files in the checksum file.
+    That of a trial is one of these. C(pinned) are the files in the checksum file.
     """
     versions = topology["versions"]
     inferred = _infer_running_versions(topology, pinned)
     running = topology["recorded_versions"] or inferred
     version_sets = [{**versions, **running}, versions, topology["upgrade_versions"]]
     named = {package: versions[package] for package in topology["named_versions"]}
+    if trial_version := _cluster_topology.get_trial_version(topology):
+        further = [*further, trial_version]
     try:
         for version in sorted(map(_version.parse, further)):
             _version.get_release(version)  # refuses an unsupported version

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _expulsion,
     _replacement,
     _scale,
+    _trial,
     _versions,
 )
 
@@ -49,6 +50,7 @@ class Inventory:
         is_new: whether the cluster has no keys yet.
         asks_for_iptables: whether a setting of another installer asks for this mode of kube-proxy.
         choice: the versions of the packages, also of those that the inventory does not name.
+        trial: the trial of the next minor version.
     """
 
     groups: Mapping[str, Sequence[str]]
@@ -65,6 +67,7 @@ class Inventory:
     is_new: bool = False
     asks_for_iptables: bool = False
     choice: _versions.VersionChoice = dataclasses.field(default_factory=_versions.VersionChoice)
+    trial: _trial.Trial = dataclasses.field(default_factory=_trial.Trial)
 
     def group(self, name: str) -> list[str]:
         """Return the sorted hosts of a group."""

@@ -86,6 +86,7 @@ def build_topology(
     inventory_directory: str = "",
     remote: Remote | None = None,
     pool_kinds: Sequence[Sequence[str]] = (),
+    trial_refusals: Sequence[str] = (),
 ) -> Topology:
     """Return the topology of an inventory that has no errors. C(pool_kinds) follow from the settings of each pool.
 
@@ -124,6 +125,7 @@ def build_topology(
     for host, lost_kinds in inventory.leaving.items():
         leaving[host] = _build_host(inventory, host, binaries_directory=binaries_directory, network=network)
         leaving[host]["kinds"] = list(lost_kinds)
+    trial = inventory.trial
     return Topology(
         run=run,
         directory=directory,
@@ -144,6 +146,16 @@ def build_topology(
         upgrade_only=list(inventory.choice.only),
         packages=_versions.list_used_packages(machine_kinds),
         binaries=binaries,
+        trial={
+            "request": trial.request,
+            "version": trial.version,
+            "emulated": trial.emulated,
+            "refusals": list(trial_refusals),
+        },
+        control_plane={
+            "directory": f"{binaries_directory}/kubernetes/{trial.version or versions['kubernetes']}",
+            "flags": {"emulated-version": trial.emulated} if trial.version else {},
+        },
         images=_build_image_references(inventory, versions),
         further_images=_further_images.build_packages(_further_images.list_references(inventory)),
         components=[component.name for component in _component_table.iter_components()],

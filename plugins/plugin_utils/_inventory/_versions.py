@@ -26,6 +26,8 @@ LINE = re.compile(r"(\w+) (\S+)")
 
 KUBERNETES = "kubernetes"
 ETCD = "etcd"
+TRIAL = "kubernetes_trial"
+"""The line of a trial in the record. Earlier releases take it for an unknown package, and keep it."""
 BY_MINOR = frozenset(package.name for package in _component_table.PACKAGES if not isinstance(package.version, str))
 """Packages whose default depends on the minor version of Kubernetes."""
 SAME_MINOR = frozenset({"crio"})
@@ -88,7 +90,9 @@ def render(versions: Mapping[str, str]) -> str:
 
 
 def is_valid(package: str, version: str) -> bool:
-    pattern = _version.PATTERN if package in (KUBERNETES, ETCD) else _version.PACKAGE
+    if package == TRIAL:
+        version = version.partition("+")[0]
+    pattern = _version.PATTERN if package in (KUBERNETES, ETCD, TRIAL) else _version.PACKAGE
     return pattern.fullmatch(version) is not None
 
 

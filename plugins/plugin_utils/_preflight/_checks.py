@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
     _network_findings,
     _new_versions,
     _system_checks,
+    _trial_findings,
     _upgrade,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
@@ -45,6 +46,7 @@ CHECKS: tuple[Check, ...] = (
     _adopted.check_announcing_nodes,
     _adopted.check_pinned_versions,
     _new_versions.check,
+    _trial_findings.check,
     _upgrade.check,
 )
 

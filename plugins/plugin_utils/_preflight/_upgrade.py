@@ -18,7 +18,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology, get_trial_version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
     NOTE,
@@ -48,26 +49,34 @@ BINARY_PATH = re.compile(r"/(?P<version>[^/]+)/[^/]+$")
 def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Check the change from the running versions to the wanted ones. The texts name their hosts."""
     change = facts.version_change
-    if not change:
-        return
     topology = facts.topology
+    trial = topology.get("trial")
+    # The advice of these checks would contradict that of the trial.
+    if not change or (trial and trial["refusals"] and facts.applies_inventory):
+        return
+    request = trial["request"] if trial else ""
     observations = change.observations
     etcd = change.etcd
     observed_versions = {name: read_running_versions(observation) for name, observation in observations.items()}
     wanted = {"kubernetes": topology["versions"]["kubernetes"], "etcd": topology["versions"]["etcd"]}
     cluster = _translate_node_names(change.cluster, topology)
-    running = add_reported_versions(observed_versions, cluster=cluster, etcd=etcd)
-    upgrades = any(has_other_version(versions, wanted) for versions in observed_versions.values())
+    running = apply_emulation(add_reported_versions(observed_versions, cluster=cluster, etcd=etcd), topology)
+    wanted_binaries = add_trial_versions(wanted, topology)
+    upgrades = any(has_other_version(versions, wanted_binaries) for versions in observed_versions.values())
     is_repair = is_api_repair(cluster, observations, wants_events=bool(topology.get("etcd_events_urls")))
     reasons = []
     # If only components change that do not depend on other hosts, the versions of hosts outside the run do not matter.
     if upgrades:
         reasons += check_version_rules(running, absent=set(running) - set(observations), **wanted)
-    reasons += check_health(
-        cluster={} if is_repair else cluster, etcd=etcd, observations=observations, upgrades=upgrades
-    )
+    # A trial may be the reason why the cluster is unhealthy. Each restart still waits for the other API servers.
+    if request != _trial.ROLLBACK:
+        reasons += check_health(
+            cluster={} if is_repair else cluster, etcd=etcd, observations=observations, upgrades=upgrades
+        )
     reasons += check_etcd_downgrade(running, etcd=wanted["etcd"], observations=observations)
-    refused_minor_changes = [] if change.minor else describe_minor_changes(observed_versions, **wanted)
+    refused_minor_changes = []
+    if not change.minor or request in (_trial.BEGIN, _trial.ROLLBACK):
+        refused_minor_changes = describe_minor_changes(apply_emulation(observed_versions, topology), **wanted)
     for text in format_errors(reasons, refused_minor_changes, **wanted):
         yield PreflightFinding(text, ERROR)
     for text in find_warnings(running, cluster=cluster, hosts=set(observations), **wanted):
@@ -94,6 +103,32 @@ def read_running_versions(observation: Observation) -> dict[str, str]:
     return versions
 
 
+def add_trial_versions(versions: Mapping[str, str], topology: Topology) -> dict[str, str]:
+    """Add the components that run on trial to the wanted versions of packages."""
+    version = get_trial_version(topology)
+    return {**versions, **dict.fromkeys(_trial.COMPONENTS if version else (), version)}
+
+
+def apply_emulation(running: Mapping[str, Mapping[str, str]], topology: Topology) -> dict[str, dict[str, str]]:
+    """Give the binaries of a trial the version of the cluster, because the skew policy counts the emulated version."""
+    effective = {host: dict(versions) for host, versions in running.items()}
+    trial = topology.get("trial")
+    if not trial or not trial["emulated"]:
+        return effective
+    for versions in effective.values():
+        for name in _trial.COMPONENTS:
+            if _trial.is_next_minor(versions.get(name, ""), after=trial["emulated"]):
+                versions[name] = topology["recorded_versions"]["kubernetes"]
+    return effective
+
+
+def get_wanted_version(component: str, versions: Mapping[str, str]) -> str:
+    """Return the version that a component has of its own, or else that of its package; empty if there is none."""
+    if component in _trial.COMPONENTS and component in versions:
+        return versions[component]
+    return versions.get(PACKAGES.get(component, ""), "")
+
+
 def _map_wanted_versions(*, kubernetes: str, etcd: str) -> dict[str, str]:
     """Return the wanted version of each component."""
     return {**dict.fromkeys(KUBERNETES_COMPONENTS, kubernetes), **dict.fromkeys(ETCD_COMPONENTS, etcd)}
@@ -104,11 +139,7 @@ def has_other_version(running: Mapping[str, str], versions: Mapping[str, str]) -
 
     Packages without a wanted version are ignored.
     """
-    for component, version in running.items():
-        package = PACKAGES.get(component, "")
-        if package in versions and versions[package] != version:
-            return True
-    return False
+    return any(get_wanted_version(component, versions) not in ("", version) for component, version in running.items())
 
 
 def describe_minor_changes(running: Mapping[str, Mapping[str, str]], *, kubernetes: str, etcd: str) -> list[str]:

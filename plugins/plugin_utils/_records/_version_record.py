@@ -12,7 +12,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _versions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _trial, _versions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import FILE, KUBERNETES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory, _revision
@@ -32,18 +32,34 @@ def with_versions(
         remedy = f"Correct the file, or delete it, and the run takes the copy that the cluster has: {directory}"
         return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
 
+    try:
+        trial = _trial.decide(_get_trial_request(inventory), recorded)
+    except _version.VersionError as error:
+        remedy = f"Give it the version to try, {_trial.ROLLBACK} or {_trial.COMPLETE}"
+        return inventory, [Problem(place="all hosts", what=f"{_trial.VARIABLE}: {error}", remedy=remedy)]
+
     named = _get_named_versions(inventory)
+    wanted = dict(named)
+    if trial.request == _trial.COMPLETE and trial.recorded_state == _trial.RUNNING:
+        wanted.setdefault(KUBERNETES, trial.recorded_version)
     only = _get_upgrade_only(inventory)
-    by_upgrade = _versions.choose(named=named, recorded=recorded, renewed=only or _version.PACKAGES)
+    renewed = () if trial.keeps_nodes else only or _version.PACKAGES
+    by_upgrade = _versions.choose(named=wanted, recorded=recorded, renewed=renewed)
     # Without this condition, an upgrade of one worker would leave a new etcd to the next run of site.
     upgrades_control_plane = upgrades and {*inventory.masters, *inventory.etcd}.issubset(hosts)
-    chosen = by_upgrade if upgrades_control_plane else _versions.choose(named=named, recorded=recorded)
+    chosen = by_upgrade if upgrades_control_plane else _versions.choose(named=wanted, recorded=recorded)
 
     defaults = dict(inventory.defaults)
     if KUBERNETES not in named:
         defaults[CLUSTER_VERSION] = chosen[KUBERNETES]
     choice = _versions.VersionChoice(named=named, recorded=recorded, chosen=chosen, by_upgrade=by_upgrade, only=only)
-    return dataclasses.replace(inventory, defaults=defaults, choice=choice), list(_check_package_names(only))
+    inventory = dataclasses.replace(inventory, defaults=defaults, choice=choice, trial=trial)
+    return inventory, list(_check_package_names(only))
+
+
+def _get_trial_request(inventory: Inventory) -> str:
+    values = (str(inventory.get_variable(host, _trial.VARIABLE, "")) for host in inventory.hosts)
+    return next(filter(None, values), "")
 
 
 def _get_named_versions(inventory: Inventory) -> dict[str, str]:
@@ -129,6 +145,10 @@ def _list_observed_versions(topology: Topology, memory: _memory.Memory) -> list[
 
 def record(topology: Topology, *, hosts: Collection[str]) -> dict[str, str]:
     """Write the versions of a run on these hosts. If the directory is read-only, return the record for the cluster."""
+    trial = topology["trial"]
+    if trial["refusals"]:
+        # The preflight lets a repair without masters pass. Its versions must not end the trial.
+        return {}
     directory = topology["directory"]
     old_text = _read_newest(directory, _memory.read())
     old_versions = _versions.parse(old_text)
@@ -140,6 +160,7 @@ def record(topology: Topology, *, hosts: Collection[str]) -> dict[str, str]:
     masters_in_run = [name in hosts for name in topology["masters"]]
     members_in_run = [name in hosts for name in topology["etcd"]]
     versions = _versions.update_record(recorded, chosen, masters=masters_in_run, members=members_in_run)
+    versions = _trial.update_record(versions, before=old_versions, request=trial["request"], version=trial["version"])
     if versions == old_versions or not directory:
         return {}
 

@@ -55,7 +55,13 @@ def _describe_failure(host: str, result: Mapping[str, Any]) -> list[str]:
 
 
 def format_command(
-    arguments: Sequence[str], *, inventories: Sequence[str], limit: str, version: str, only: Sequence[str] = ()
+    arguments: Sequence[str],
+    *,
+    inventories: Sequence[str],
+    limit: str,
+    version: str,
+    only: Sequence[str] = (),
+    trial: str = "",
 ) -> str:
     """Format the command line that continues a run. It leaves out other extra variables, because they may be secret.
 
@@ -65,6 +71,7 @@ def format_command(
         limit: value of --limit; empty for none.
         version: target version of Kubernetes.
         only: value of upgrade_only. Without it, the next run would upgrade more.
+        trial: value of upgrade_trial.
     """
     words = ["ansible-playbook"]
     for inventory in inventories:
@@ -74,6 +81,8 @@ def format_command(
     words += [*arguments, "-e", f"cluster_version={version}"]
     if only:
         words += ["-e", f"upgrade_only={','.join(only)}"]
+    if trial:
+        words += ["-e", f"upgrade_trial={trial}"]
     return shlex.join(words)
 
 

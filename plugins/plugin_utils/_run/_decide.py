@@ -130,11 +130,12 @@ def survey_hosts(
     nodes = [name for name in topology["nodes"] if name in observations]
     with_quorum = [name for name in members if has_quorum(observations[name])]
 
+    wanted_versions = _upgrade.add_trial_versions(topology["versions"], topology)
     other_version = []
     maybe_unchanged = []
     prepare_system = []
     for name, observation in observations.items():
-        if runs_other_version(observation, topology["versions"]):
+        if runs_other_version(observation, wanted_versions):
             other_version.append(name)
         elif observation["components"] and not lacks_command(observation):
             maybe_unchanged.append(name)

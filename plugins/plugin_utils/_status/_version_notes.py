@@ -12,12 +12,15 @@ import datetime
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import get_trial_version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import (
     is_valid,
     make_sort_key,
     parse_minor,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import format_playbook
 
 
 def build_notes(facts: ClusterFacts) -> list[str]:
@@ -28,6 +31,7 @@ def build_notes(facts: ClusterFacts) -> list[str]:
     today = datetime.datetime.fromtimestamp(facts.now, tz=datetime.timezone.utc).date().isoformat()
     return [
         *_note_vulnerabilities(running),
+        *_note_trial(facts),
         *_note_end_of_life(running, today=today),
         *_note_upgrades(facts, running),
         *_note_newer_patches(facts, running),
@@ -39,6 +43,13 @@ def _note_vulnerabilities(running: Mapping[str, str]) -> Iterator[str]:
         advisory = _component_table.VULNERABLE.get(package, {}).get(version)
         if advisory:
             yield f"{package} {version} has the vulnerability {advisory}"
+
+
+def _note_trial(facts: ClusterFacts) -> Iterator[str]:
+    if version := get_trial_version(facts.topology):
+        emulated = facts.topology["trial"]["emulated"]
+        yield f"kubernetes {version} is on trial: the control plane emulates {emulated}"
+        yield from _trial.describe_ways_out(version, command=format_playbook(facts, "upgrade"))
 
 
 def _note_end_of_life(running: Mapping[str, str], *, today: str) -> Iterator[str]:

@@ -22,15 +22,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
 
 
 def check_versions(facts: ClusterFacts) -> Iterator[StatusFinding]:
-    wanted = facts.topology["versions"]
+    wanted = _upgrade.add_trial_versions(facts.topology["versions"], facts.topology)
     unsupported_packages = _version.find_unsupported(wanted)
     mismatches = []
     unsupported = []
     for name, host in facts.hosts.items():
         for component, version in host.versions.items():
             package = _upgrade.PACKAGES[component]
-            if version != wanted[package]:
-                mismatches.append((f"{package} {version} runs instead of {wanted[package]}", name))
+            wanted_version = _upgrade.get_wanted_version(component, wanted)
+            if version != wanted_version:
+                mismatches.append((f"{package} {version} runs instead of {wanted_version}", name))
             elif package in unsupported_packages:
                 unsupported.append((package, name))
     mismatches.extend(_find_skew_violations(facts))
@@ -47,8 +48,9 @@ def check_versions(facts: ClusterFacts) -> Iterator[StatusFinding]:
 def _find_skew_violations(facts: ClusterFacts) -> Iterator[tuple[str, str]]:
     """Yield each violation of the version skew policy of Kubernetes, with its host."""
     versions_by_host = {}
-    for name, host in facts.hosts.items():
-        versions_by_host[name] = {component: _version.parse(version) for component, version in host.versions.items()}
+    running = {name: host.versions for name, host in facts.hosts.items()}
+    for name, effective in _upgrade.apply_emulation(running, facts.topology).items():
+        versions_by_host[name] = {component: _version.parse(version) for component, version in effective.items()}
     servers = {versions["kube-apiserver"] for versions in versions_by_host.values() if "kube-apiserver" in versions}
     for name, versions in versions_by_host.items():
         # A compromised host may report another major version, which cannot be compared.

@@ -11,7 +11,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -55,12 +55,14 @@ class Schema:
         flags: for each program, the type of each flag.
         configs: for each program, the type of its file: the name of a scalar, [item], {"*": value} or {key: value}.
         gates: each feature gate with the value that it is locked to, or with None.
+        former_alpha_gates: those that are alpha while it emulates the previous minor version; None if unknown.
     """
 
     version: str
     flags: Mapping[str, Mapping[str, str]]
     configs: Mapping[str, Mapping[str, Any]]
     gates: Mapping[str, bool | None]
+    former_alpha_gates: Sequence[str] | None = None
 
     def describes(self, version: str) -> bool:
         return _version.parse(version).minor_version == _version.parse(self.version).minor_version

@@ -9,6 +9,7 @@
       | quorate.kubernetes.artifact_packages(images=cluster_topology.further_images if artifacts_bundle else {}, without=__artifacts_later_files) }}
     kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds | reject('in', __artifacts_later_kinds) | list }}"
     versions: "{{ cluster_topology.versions }}"
+    trial_version: "{{ cluster_topology.trial.version | default('') }}"
     destination: "{{ cluster_topology.binaries.kubernetes | dirname | dirname }}"
     images: "{{ artifacts_images == 'archives' }}"
     source: "{{ 'directory' if artifacts_bundle else artifacts_source }}"

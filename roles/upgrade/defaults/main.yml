@@ -17,6 +17,8 @@ upgrade_uncordon_failed: false
 # Packages that the playbook upgrade brings to the defaults of the collection. By default all. Versions in the inventory always apply.
 upgrade_only: []
 
+# upgrade_trial has no default. Pass it with -e: a version begins a trial, and rollback or complete ends it.
+
 # Whether the run may change the minor version. The playbooks upgrade and restore set it.
 upgrade_minor: false
 

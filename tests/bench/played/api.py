@@ -308,6 +308,9 @@ class Server(Member):
             name: {"version": "" if cause else self.other(name).version(API_SERVER), "cause": cause}
             for name, cause in causes.items()
         }
+        for name, server in servers.items():
+            if not server["cause"] and (emulated := self.other(name).emulated(API_SERVER)):
+                server["emulated"] = emulated
         leader = min((name for name, cause in causes.items() if not cause), default="")
         result = {
             "servers": servers,

@@ -79,6 +79,11 @@ class Machine:
     def version(self, component: str) -> str:
         return Path(self.state["components"][component]["unit"]["program"]).parent.name
 
+    def emulated(self, component: str) -> str:
+        """The minor version that a component emulates; empty if none."""
+        unit = self.state["contents"].get(f"/etc/systemd/system/{component}.service", "")
+        return "".join(re.findall(r"--emulated-version=(\S+)", unit))
+
     def path(self, path: str) -> Path:
         """Where it keeps a file that is no text."""
         return self.root / path.lstrip("/")
