@@ -41,6 +41,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _pool_checks,
     _schema_checks,
     _topology,
+    _trial,
     _trial_checks,
     _version_checks,
     _versions,
@@ -170,7 +171,10 @@ class _CheckState:
     def playbook(self) -> _model.Playbook:
         playbook = _model.Playbook(**self.arguments["playbook"])
         if self.inventory.trial.keeps_nodes:
-            return dataclasses.replace(playbook, drains=False, renews_pods=False)
+            playbook = dataclasses.replace(playbook, drains=False, renews_pods=False)
+        if self.inventory.trial.request == _trial.ROLLBACK:
+            # A chart may render other pods for the former version, and a broken add-on must not stop the run.
+            playbook = dataclasses.replace(playbook, manages_addons=False)
         return playbook
 
 

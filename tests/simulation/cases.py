@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import dataclasses
 
+from tests.simulation.sequences import BEGIN_TRIAL
+
 
 @dataclasses.dataclass(frozen=True)
 class Case:
@@ -76,6 +78,12 @@ CASES = {
     ),
     "update_of_the_collection": Case(
         "masters=1 remote pool; bert: copy anna; anna: update; anna: upgrade --limit=masters; bert: site", 0, long=True
+    ),
+    "disaster_in_a_trial": Case(
+        f"masters=1 remote pool; anna: {BEGIN_TRIAL}; anna: backup; m1: empty; carl: clone anna; "
+        "carl: restore restore_snapshot=latest; carl: upgrade upgrade_trial=rollback",
+        0,
+        long=True,
     ),
     "add_on_of_a_colleague": Case(
         f"{LOCAL}; anna: set addon=a,b; anna: site killed=m1:3; bert: site; bert: set addon=b,c; bert: restore restore_snapshot=last; anna: site; "

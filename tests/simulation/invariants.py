@@ -118,6 +118,7 @@ class Oracle:
         self._current: Checkout | None = None
         self._interrupted: Run | None = None
         self._has_asked = False
+        self._trial_request = ""
         self._known_objects: dict[str, set[str]] = {}
 
     def judge(self, step: Step, outcome: Outcome, before: View, after: View) -> list[Violation]:
@@ -139,6 +140,7 @@ class Oracle:
             self._resumes,
             self._versions,
             self._addons,
+            self._trial,
         )
         found = [Violation(number, text) for number, check in enumerate(checks, start=1) for text in check(run)]
         self._remember(run)
@@ -381,6 +383,23 @@ class Oracle:
             yield f"the run has deleted {', '.join(sorted(gone))}"
         if run.has_converged and run.step.verb in PRUNING and not run.is_limited and run.after.objects != wanted:
             yield f"the cluster has the objects {sorted(run.after.objects)}, but the inventory has {sorted(wanted)}"
+
+    def _trial(self, run: Run) -> Iterator[str]:
+        """10. An API server leaves a trial only on request, and never goes back to the behaviour of an older version."""
+        request = run.step.value("upgrade_trial")
+        if request and not run.is_preview and (run.outcome.code == 0 or run.was_interrupted or run.changed_hosts):
+            self._trial_request = request
+        for name, host in run.after.up.items():
+            before = run.before.up[name].api_server if name in run.before.up else None
+            if not before or not host.api_server or host.api_server == before:
+                continue
+            binary, behaviour = before
+            _new_binary, new_behaviour = host.api_server
+            if new_behaviour < behaviour:
+                yield f"the API server of {name} has gone back from {behaviour} to {new_behaviour}"
+            needed = ("rollback",) if new_behaviour == behaviour else ("rollback", "complete")
+            if binary != behaviour and self._trial_request not in needed:
+                yield f"the API server of {name} has left the trial, although no run has asked for that"
 
 
 def _changed(outcome: Outcome) -> list[str]:

@@ -155,7 +155,15 @@ def _seen(host: Host) -> view.Host:
         tuple(host.tokens()),
         is_updated,
         tuple(host.config_maps(view.ADDON)),
+        _read_api_server(host),
     )
+
+
+def _read_api_server(host: Host) -> tuple[str, str] | None:
+    if not host.runs("kube-apiserver"):
+        return None
+    binary = host.version("kube-apiserver").rpartition(".")[0]
+    return binary, host.emulated("kube-apiserver") or binary
 
 
 class _Outages:

@@ -11,6 +11,7 @@ from collections.abc import Callable
 import hypothesis
 from hypothesis import configuration, strategies
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from tests.bench.played.cluster import ROOT
 from tests.simulation import steps
 from tests.simulation.steps import PKI_FILES, Sequence, Setup
@@ -30,6 +31,7 @@ PASTS = (
     "anna: rotate_ca rotate_until=use; carl: copy anna; anna: rotate_ca",
     "anna: add w2; anna: site; carl: copy anna; anna: remove remove_hosts=w2 remove_compromised=true",
 )
+BEGIN_TRIAL = f"upgrade upgrade_trial={_component_table.versions('1.37')['kubernetes']}"
 NEW_TOKEN = "anna: set token_version=2; anna: site"
 EXAMPLES = 30
 
@@ -56,7 +58,7 @@ class _Writer:
             self.interrupt,
         )
         # The hosts of the lab have the binaries of one version, and the probe knows neither reboots nor spares.
-        played = () if real else (self.upgrade, self.update, self.reboot, self.heal, self.addon)
+        played = () if real else (self.upgrade, self.trial, self.update, self.reboot, self.heal, self.addon)
         for _episode in range(self._one(3, 4)):
             self._one(*episodes, self.reset, *played)()
 
@@ -144,6 +146,15 @@ class _Writer:
         self._say("anna: set minor=1.37")
         self._maybe_killed("anna", f"upgrade{self._one('', '', ' --limit=masters')}", self._one(*self._masters))
         self.run()
+
+    def trial(self) -> None:
+        self._maybe_killed("anna", BEGIN_TRIAL, self._one(*self._masters))
+        self.run()
+        ending = self._one("rollback", "complete")
+        if ending == "complete":
+            self._say("anna: set minor=1.37")
+        self._maybe_killed("anna", f"upgrade upgrade_trial={ending}", self._one(*self._masters))
+        self._say(f"{self._who()}: {self._one('site', 'upgrade', 'upgrade upgrade_trial=rollback')}")
 
     def update(self) -> None:
         self._say(f"anna: update; anna: {self._command()}")

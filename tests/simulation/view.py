@@ -39,6 +39,7 @@ class Host:
         tokens: the tokens of pools that its API server accepts.
         is_updated: whether it has the runc of the newer collection.
         objects: the ConfigMaps of ADDON that its API server has. Only played hosts show them.
+        api_server: the minor version of its binary, and the one that it behaves as. Only played hosts show them.
     """
 
     files: Mapping[str, str]
@@ -47,6 +48,7 @@ class Host:
     tokens: tuple[str, ...] = ()
     is_updated: bool = False
     objects: tuple[str, ...] = ()
+    api_server: tuple[str, str] | None = None
 
 
 @dataclasses.dataclass(frozen=True)

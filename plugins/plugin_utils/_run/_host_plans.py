@@ -188,7 +188,7 @@ def order_steps(
         returning=frozenset(returning),
         leader=etcd_info.get("leader"),
         leaders=_find_controller_leaders(masters, hostvars, observations),
-        down=_find_inactive_components(observations),
+        down={*_find_inactive_components(observations), *_find_unready_api_servers(hostvars, observations)},
         batch=_rollout_plan.read_batch_size([hostvars[name] for name in workers]),
     )
     return _rollout_plan.plan_steps(plans, cluster)
@@ -210,6 +210,12 @@ def _find_controller_leaders(
         cluster_info = _observation.find_registered(hostvars, observations, "masters_cluster", key="leaders")
     leaders = cluster_info.get("leaders") or {}
     return {controller: by_hostname.get(hostname, hostname) for controller, hostname in leaders.items()}
+
+
+def _find_unready_api_servers(hostvars: Mapping[str, Any], hosts: Collection[str]) -> list[tuple[str, str]]:
+    """The run has asked them only if versions change, such as in the rollback of a trial."""
+    servers = _observation.find_registered(hostvars, hosts, "upgrade_cluster", key="servers").get("servers", {})
+    return [(name, _rollout_plan.API_SERVER) for name, server in servers.items() if server["cause"]]
 
 
 def _find_inactive_components(observations: Mapping[str, Observation]) -> set[tuple[str, str]]:
