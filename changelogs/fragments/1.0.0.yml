@@ -13,6 +13,7 @@ release_summary: |
   The commands are in docs/update.md#from-a-version-before-100.
 major_changes:
   - Build - ``site`` builds a cluster with containerd, CRI-O or Docker, and with flannel or your own CNI. Dual stack and a virtual API address are optional.
+  - Upgrade - with ``upgrade_trial``, the control plane runs the next minor version on trial, and can be rolled back. See docs/upgrade-trial.md.
   - Network - a new cluster uses nftables and enforces NetworkPolicies if its kernels support that. A mirror needs the package ``kube_network_policies``.
   - Applications - local volumes, LoadBalancer addresses, Gateway API and Ingress are built in. The inventory can name your own add-ons and Helm charts.
   - Hosts - playbooks add, reboot, remove, expel and reset hosts, and replace dead etcd members.

@@ -17,7 +17,8 @@ upgrade_uncordon_failed: false
 # Packages that the playbook upgrade brings to the defaults of the collection. By default all. Versions in the inventory always apply.
 upgrade_only: []
 
-# upgrade_trial has no default. Pass it with -e: a version begins a trial, and rollback or complete ends it.
+# A release of the next minor version of Kubernetes begins a trial, and rollback or complete ends it. Only as an extra variable.
+upgrade_trial: ""
 
 # Whether the run may change the minor version. The playbooks upgrade and restore set it.
 upgrade_minor: false

@@ -51,8 +51,9 @@ argument_specs:
           - A release of the next minor version of Kubernetes, such as V(1.37.3), which the control plane runs on trial.
           - V(rollback) ends the trial, and V(complete) finishes the upgrade.
           - Only the playbook upgrade takes it, and only as an extra variable.
-          - An empty value is refused.
+          - An empty value from an expression or from C(-e) is refused.
         type: str
+        default: ''
       upgrade_minor:
         description:
           - Whether the run may change the minor version. The playbooks upgrade and restore set it.
