@@ -171,7 +171,7 @@ class _CheckState:
     def playbook(self) -> _model.Playbook:
         playbook = _model.Playbook(**self.arguments["playbook"])
         if self.inventory.trial.keeps_nodes:
-            playbook = dataclasses.replace(playbook, drains=False, renews_pods=False)
+            playbook = dataclasses.replace(playbook, drains=False, renews_pods=False, tests_canaries=False)
         if self.inventory.trial.request == _trial.ROLLBACK:
             # A chart may render other pods for the former version, and a broken add-on must not stop the run.
             playbook = dataclasses.replace(playbook, manages_addons=False)

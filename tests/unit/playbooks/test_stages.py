@@ -68,6 +68,7 @@ ROLE_VARIABLES: Mapping[str, Any] = {
         "run": "1",
         "directory": "{{ inventory_dir }}",
         "versions": {"kubernetes": "1.37.1", "etcd": "3.7.3"},
+        "trial": {"request": "", "version": "", "emulated": "", "refusals": []},
         "hosts": {},
         "hooks": {},
         "etcd": list(HOSTS),
