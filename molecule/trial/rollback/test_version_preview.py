@@ -1,0 +1,18 @@
+"""The preview of an upgrade reports at once what the new version, and what a drain would refuse."""
+
+from tests.cluster.notebook import IMAGE
+from tests.cluster.trial import NEW
+
+
+def test_dropped_flag_and_pod_without_controller_are_refused(cluster, kubectl):
+    on_worker = '--overrides={"spec": {"nodeName": "w1"}}'
+    kubectl("run", "bare", f"--image={IMAGE}", on_worker, "--command", "--", "sleep", "1000")
+    flags = {"concurrent-service-syncs": 2}
+    try:
+        run = cluster.play("upgrade", "--check", cluster_version=NEW, masters_controller_manager_flags=flags)
+    finally:
+        kubectl("delete", "pod", "bare", "--now")
+    assert run.code != 0, run.last_lines
+    assert "ERROR [setting:concurrent-service-syncs]" in run.flat_output, run.last_lines
+    assert "[pod:default/bare]" in run.flat_output, run.last_lines
+    assert "Could not be checked" not in run.flat_output, run.last_lines
