@@ -248,8 +248,8 @@ bench-scale: venv ## measure the control node with 50, 200 and 2,000 simulated w
 	@PYTHONPATH=collections python -m tests.bench.scale $(ARGS)
 
 .PHONY: bench-kubeadm
-bench-kubeadm: binaries upgrade-binaries ## build and upgrade the same hosts with kubeadm and with the collection; it replaces hosts of the lab
-	@PYTHONPATH=collections python -m tests.bench.kubeadm
+bench-kubeadm: binaries upgrade-binaries ## build and upgrade the same hosts with kubeadm and with the collection: ARGS="--pairs 3"; it replaces hosts of the lab
+	@PYTHONPATH=collections python -m tests.bench.kubeadm $(ARGS)
 
 .PHONY: bench-power
 bench-power: venv ## measure requests to the other API servers while a master of INVENTORY is cut off
