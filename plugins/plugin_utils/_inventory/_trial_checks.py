@@ -75,7 +75,8 @@ def _check_request(inventory: Inventory) -> str:
         return (
             f"The trial of Kubernetes {trial.recorded_version} cannot be rolled back, because a run has begun to complete "
             "the upgrade. API servers may have stored objects that the former version cannot read. "
-            f"If that run has not finished, repeat it with -e {VARIABLE}={_trial.COMPLETE}."
+            f"If that run has not finished, repeat it with -e {VARIABLE}={_trial.COMPLETE}. "
+            "To go back by a snapshot, see docs/upgrade-undo.md."
         )
     if trial.request == _trial.COMPLETE and trial.recorded_state == _trial.ROLLED_BACK:
         return (
@@ -131,7 +132,7 @@ def _check_other_versions(inventory: Inventory) -> Iterator[str]:
         if choice.recorded.get(package, version) != version:
             yield (
                 f"The inventory has {package} {version}, but the cluster has {choice.recorded[package]}. A run that "
-                f"begins or rolls back a trial changes no other version. Set it back, or run upgrade without {VARIABLE} first."
+                f"begins or rolls back a trial changes no other version. Set it back for this run."
             )
 
 

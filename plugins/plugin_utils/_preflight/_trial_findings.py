@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
@@ -34,26 +34,35 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
 
 
 def _check_limit(facts: PreflightFacts) -> Iterator[str]:
-    trial = facts.topology["trial"]
-    absent = [name for name in facts.topology["masters"] if name not in facts.observations]
-    if absent and trial["request"] and not (trial["request"] == _trial.COMPLETE and _is_completed(facts)):
+    if absent := [name for name in _list_needed_masters(facts) if name not in facts.observations]:
         yield (
             f"A trial begins and ends on all masters, but the run leaves out {show_hosts(absent)}. "
             "Add them to the limit. If one is lost, take it out with the playbook remove first."
         )
 
 
-def _is_completed(facts: PreflightFacts) -> bool:
-    state, _version = _trial.read_state(facts.topology["recorded_versions"])
-    return state == _trial.COMPLETED
+def _list_needed_masters(facts: PreflightFacts) -> list[str]:
+    """A request needs all masters. After an interrupted completion, a run needs those that still emulate."""
+    topology = facts.topology
+    request = topology["trial"]["request"]
+    state, _version = _trial.read_state(topology["recorded_versions"])
+    if state == _trial.COMPLETED and request != _trial.BEGIN:
+        return [name for name, server in _get_servers(facts).items() if server.get("emulated")]
+    return topology["masters"] if request else []
+
+
+def _get_servers(facts: PreflightFacts) -> Mapping[str, Mapping[str, str]]:
+    """Return what each API server says about itself; empty if the run has not asked."""
+    cluster = facts.version_change.cluster if facts.version_change else {}
+    return cluster.get("servers") or {}
 
 
 def _check_emulation(facts: PreflightFacts) -> Iterator[str]:
     """Do not rely on the record alone, because somebody may have edited it or a unit."""
     emulated = facts.topology["trial"]["emulated"]
-    if not facts.version_change or parse_minor(facts.topology["versions"][KUBERNETES]) != parse_minor(emulated):
+    if parse_minor(facts.topology["versions"][KUBERNETES]) != parse_minor(emulated):
         return
-    for name, server in sorted((facts.version_change.cluster.get("servers") or {}).items()):
+    for name, server in sorted(_get_servers(facts).items()):
         if _trial.is_next_minor(server["version"], after=emulated) and server.get("emulated") != emulated:
             yield (
                 f"The API server of {name} runs {to_one_line(server['version'])} without emulation, so it may have stored "
@@ -69,5 +78,7 @@ def _describe(facts: PreflightFacts) -> str:
     if trial["request"] == _trial.ROLLBACK:
         return f"The run rolls the trial back: the control plane returns to Kubernetes {kubernetes}."
     if trial["request"] == _trial.COMPLETE:
-        return f"The run completes the upgrade to Kubernetes {kubernetes}. This cannot be rolled back."
+        _state, tried = _trial.read_state(facts.topology["recorded_versions"])
+        untried = "" if tried == kubernetes else f", although the trial was of {tried}"
+        return f"The run completes the upgrade to Kubernetes {kubernetes}{untried}. This cannot be rolled back."
     return ""

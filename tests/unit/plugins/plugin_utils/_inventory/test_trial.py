@@ -178,6 +178,13 @@ def test_request_needs_all_masters(build, value):
     assert "on all masters" in find_errors(topology, masters=topology["masters"][1:])
 
 
+def test_interrupted_completion_needs_the_masters_that_still_emulate(build):
+    topology = build(COMPLETED, cluster_version=NEW)
+    others = topology["masters"][1:]
+    assert "on all masters" in find_errors(topology, masters=others)
+    assert not find_errors(topology, masters=others, server={"version": NEW, "cause": ""})
+
+
 def test_only_a_rollback_does_without_healthy_api_servers(build):
     down = {"version": "", "cause": "it crashes"}
     assert not find_errors(build(RUNNING, upgrade_trial="rollback"), server=down)
