@@ -28,7 +28,7 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Record the adoption on all hosts
+    - name: Record the rollback on all hosts
       ansible.builtin.import_role:
         name: quorate.kubernetes.adopt
         tasks_from: begin_rollback
