@@ -45,6 +45,14 @@ def with_networks(field: int, *networks: str) -> bytes:
     return _objects.PREFIX + _protobuf.encode_message([(2, _protobuf.encode_message([(2, spec)]))])
 
 
+def node_with_version(kubelet: bytes) -> bytes:
+    """A Node that has only status.nodeInfo.kubeletVersion."""
+    message = kubelet
+    for field in (7, 7, 3, 2):
+        message = _protobuf.encode_message([(field, message)])
+    return _objects.PREFIX + message
+
+
 def write(
     path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | None]], *, first_revision: int = 2
 ) -> Path:

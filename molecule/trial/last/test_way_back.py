@@ -14,6 +14,12 @@ def test_clients_write_after_the_upgrade(cluster, api):
 def test_preview_accepts_the_snapshot(cluster, trial_snapshot):
     run = cluster.play("restore", cluster_version=OLD, restore_snapshot=str(trial_snapshot))
     assert "restore_confirmed=kubernetes" in run.flat_output, run.last_lines
+    assert "NEWER KUBERNETES" not in run.flat_output
+
+
+def test_preview_warns_of_the_snapshot_of_the_repeated_upgrade(cluster):
+    run = cluster.play("restore", cluster_version=OLD, restore_snapshot="latest")
+    assert "NEWER KUBERNETES" in run.flat_output, run.last_lines
 
 
 def test_reset_and_restore_bring_the_old_version_back(cluster, trial_snapshot):

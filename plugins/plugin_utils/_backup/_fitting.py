@@ -134,6 +134,7 @@ class SnapshotFitter:
         self._check_networks(plan)
         self._check_values(plan, search)
         notes = self._check_checkout_age(plan, search)
+        notes += self._warn_of_newer_version(plan)
 
         notes.extend(_restore_report.describe_changes(plan, search))
         if self.has_own_encryption and required_keys:
@@ -162,6 +163,16 @@ class SnapshotFitter:
         )
         if problem:
             raise _snapshot.SnapshotError(problem)
+
+    def _warn_of_newer_version(self, plan: _restore_plan.RestorePlan) -> list[str]:
+        """Print the warning, because a drill shows no notes. Return it as a note for the confirmation of a restore."""
+        if not plan.kubelet_versions:
+            return []
+        warning = _restore_report.describe_newer_version(plan, kubernetes=self.topology["versions"]["kubernetes"])
+        if not warning:
+            return []
+        self.display.warning(warning)
+        return [warning]
 
     def _check_values(self, plan: _restore_plan.RestorePlan, search: _keys.KeySearch) -> None:
         """Raise an error if values cannot be read, unless the user has given them up."""

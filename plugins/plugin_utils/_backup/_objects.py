@@ -12,6 +12,7 @@ from __future__ import annotations
 import ipaddress
 import re
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _protobuf
 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
@@ -37,6 +38,8 @@ _SPEC_FIELD = 2
 SERVICE_CIDRS_FIELD = 1
 POD_CIDRS_FIELD = 7
 
+# The nested fields status, nodeInfo and kubeletVersion of a Node.
+_KUBELET_VERSION_FIELDS = (3, 7, 7)
 
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\\s]+)-----END CERTIFICATE-----")
 
@@ -73,6 +76,17 @@ def parse_networks(stored: bytes, field: int) -> list[Network]:
         ]
     except ValueError:
         return []
+
+
+def parse_kubelet_version(node: bytes) -> _version.Version | None:
+    """Return the version that a Node reports, or None if it cannot be read."""
+    value = _unwrap(node)
+    try:
+        for field in _KUBELET_VERSION_FIELDS:
+            value = _protobuf.read_field(value, field)
+        return _version.parse(value.decode())
+    except (_protobuf.ProtobufError, _version.VersionError, ValueError):
+        return None
 
 
 def remove_data_entry(stored: bytes, name: str) -> bytes:

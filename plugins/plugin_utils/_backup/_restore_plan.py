@@ -19,6 +19,7 @@ from collections.abc import Collection, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools
+from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects, _snapshot
 
 _SECRETS = f"/registry/secrets/{_pools.NAMESPACE}/"
@@ -92,6 +93,7 @@ class RestorePlan:
         token_versions: those of the pools at that time.
         service_networks: those that the API servers had.
         node_subnets: the pod subnets of all Nodes.
+        kubelet_versions: the version of each Node that reports one.
     """
 
     def __init__(
@@ -114,6 +116,7 @@ class RestorePlan:
         self.token_versions: dict[str, int] = {}
         self.service_networks: list[_objects.Network] = []
         self.node_subnets: list[_objects.Network] = []
+        self.kubelet_versions: dict[str, Version] = {}
 
     @property
     def without_key(self) -> dict[str, list[str]]:
@@ -190,6 +193,8 @@ class RestorePlan:
             self.service_networks = _objects.parse_networks(plain, _objects.SERVICE_CIDRS_FIELD)
         if path.startswith(_NODES):
             self.node_subnets += _objects.parse_networks(plain, _objects.POD_CIDRS_FIELD)
+            if version := _objects.parse_kubelet_version(plain):
+                self.kubelet_versions[path.removeprefix(_NODES)] = version
         if path == _POOL_SETTINGS:
             with contextlib.suppress(ValueError, KeyError, TypeError, AttributeError):  # somebody has edited it
                 pools = json.loads(_objects.parse_data(plain)["settings.json"])["pools"]

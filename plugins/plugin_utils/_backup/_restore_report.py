@@ -9,6 +9,7 @@ import collections
 import ipaddress
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _encryption,
@@ -48,6 +49,27 @@ def describe_changes(plan: _restore_plan.RestorePlan, search: _keys.KeySearch) -
     damaged = plan.list_damaged()
     if damaged:
         yield f"LEFT OUT, because they are damaged. Create them again: {_format_paths(damaged, most=len(damaged))}."
+
+
+def describe_newer_version(plan: _restore_plan.RestorePlan, *, kubernetes: str) -> str:
+    """Warn of a snapshot from a later minor version. Return an empty string if no Node shows one.
+
+    A kubelet is never newer than the API servers. But each node reports its own version, so this refuses nothing.
+    """
+    wanted = _version.parse(kubernetes)
+    newer = {
+        name: version
+        for name, version in plan.kubelet_versions.items()
+        if (version.major, version.minor) > (wanted.major, wanted.minor)
+    }
+    if not newer:
+        return ""
+    return (
+        f"The snapshot is from a NEWER KUBERNETES: it has kubelet {max(newer.values()).minor_version} on "
+        f"{show_hosts(newer)}, but a restore would start {kubernetes}. Older API servers drop the fields that they do "
+        "not know, and may fail to read objects. Choose a snapshot from before the upgrade, or raise cluster_version. "
+        "If you have undone that upgrade, make a new backup."
+    )
 
 
 def explain_damage(paths: Sequence[str]) -> str:

@@ -86,6 +86,7 @@ def prepare(folder, snapshot, **options):
     """Run the module restore_source, and keep the file that it returns."""
     network = {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]}
     topology = {"directory": str(folder), "remote": {}, "network": network, "pools": {"web": {"token_version": 2}}}
+    topology["versions"] = {"kubernetes": "1.37.1"}
     places = dict.fromkeys(("snapshot_directory", "archive_directory"), str(snapshot.parent))
     arguments = {
         "snapshot": "latest",
@@ -139,6 +140,7 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
                 "spec": {"podCIDRs": ["10.244.1.0/24", "fd00::/64"]},
             }
         )
+        cluster.patch("/api/v1/nodes/w1/status", {"status": {"nodeInfo": {"kubeletVersion": "v1.37.1"}}})
         cluster.patch(f"{SYSTEM}/secrets/changed", {"stringData": {"a": "second"}})
         cluster.kubectl("delete", "secret", "deleted", "--namespace=kube-system")
         old_token = entry_of(cluster, "secrets/robot", "token")
@@ -159,6 +161,7 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
         "10.244.1.0/24",
         "fd00::/64",
     ]
+    assert str(plan.kubelet_versions["w1"]) == "1.37.1"
     (backups / "20260101T000001Z.pki.vault").write_bytes(
         _archive.create_archive(_archive.read_directory(old.directory), "passphrase")
     )

@@ -68,6 +68,7 @@ class ControlNode:
         topology = {
             "directory": str(self.directory),
             "remote": {},
+            "versions": {"kubernetes": "1.36.4"},
             "network": {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]},
             "pools": {"web": {"token_version": 1}},
         }
@@ -120,6 +121,18 @@ def node(tmp_path, monkeypatch):
 def test_drill_fails_where_a_restore_does_and_none_of_it_counts_as_damage(node, path, content, words):
     node.back_up({INTACT: node.secret, f"/registry/{path}": content})
     assert words in node.get_refusal(skip_damaged=True)
+
+
+@pytest.mark.parametrize(
+    ("kubelet", "warns"),
+    [(b"v1.37.0", True), (b"v2.0.0", True), (b"v1.36.9", False), (b"v1.35.1", False), (b"", False), (b"\xff", False)],
+)
+def test_snapshot_of_a_newer_minor_version_gets_a_warning(node, kubelet, warns):
+    stored = {"/registry/minions/m1": snapshots.node_with_version(kubelet)}
+    node.back_up(stored)
+    values, notes = node.restore()
+    assert values == stored
+    assert ("m1" in notes, node.display.warning.called) == (warns, warns)
 
 
 @pytest.mark.parametrize(
