@@ -11,6 +11,7 @@ action_groups:
     - api_clients_info
     - api_servers_info
     - artifacts
+    - audit_log_info
     - authorities
     - backup_check
     - builtin
@@ -94,6 +95,7 @@ action_groups:
     - timer_check
     - topology
     - units_info
+    - upgrade_info
     - user_data
     - witness
 plugin_routing:
@@ -113,6 +115,7 @@ plugin_routing:
     # Every module runs on a host through the class HostAction.
     adopted_host: {action_plugin: quorate.kubernetes.host_module}
     api_servers_info: {action_plugin: quorate.kubernetes.host_module}
+    audit_log_info: {action_plugin: quorate.kubernetes.host_module}
     etcd_access: {action_plugin: quorate.kubernetes.host_module}
     etcd_drill: {action_plugin: quorate.kubernetes.host_module}
     etcd_encryption_info: {action_plugin: quorate.kubernetes.host_module}

@@ -28,7 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
 ARGUMENT_SPEC: dict[str, Any] = {
-    "state": {"type": "str", "choices": ["fetched", "present"], "default": "present"},
+    "state": {"type": "str", "choices": ["fetched", "inspected", "present"], "default": "present"},
     "wait": {"type": "bool", "default": True},
 }
 
@@ -83,6 +83,9 @@ class ActionModule(_base.Action):
         variables = _wanted.AddonVariables(self, task_vars)
         wanted = variables.read_addons()
         installer = _apply.AddonInstaller(self, task_vars, variables, wanted)
+        names = [addon.name for addon in wanted.addons]
+        if arguments["state"] == "inspected":
+            return {"changed": False, "addons": names, **installer.inspect()}
         reported = _find_observed_addons(task_vars)
         if arguments["state"] == "present" and self._needs_observation(reported, task_vars):
             reported = installer.observe()
@@ -98,7 +101,7 @@ class ActionModule(_base.Action):
                     installer.warn_of_refused_pods(decision.addons)
         except _base.Refused as error:
             return {**installer.result, "failed": True, "msg": str(error)}
-        return {**installer.result, "addons": [addon.name for addon in wanted.addons]}
+        return {**installer.result, "addons": names}
 
     def _needs_observation(self, observed: Addons | None, task_vars: Mapping[str, Any]) -> bool:
         """Return whether the records are unknown, or this run may have changed them."""

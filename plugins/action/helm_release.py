@@ -53,7 +53,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "pod_security": {"type": "dict", "default": {}},
     "reducible": {"type": "list", "elements": "str", "default": []},
     "relative_to": {"type": "path"},
-    "state": {"type": "str", "choices": ["absent", "fetched", "present", "removable"], "default": "present"},
+    "state": {
+        "type": "str",
+        "choices": ["absent", "fetched", "inspected", "present", "removable"],
+        "default": "present",
+    },
     "wait": {"type": "bool", "default": True},
     "wait_timeout": {"type": "float", "default": 300},
 }
@@ -122,13 +126,14 @@ class _Release:
     def ensure_present(self) -> None:
         """Install or upgrade the release if it differs.
 
-        With the state C(fetched), only download and render the chart.
+        With the state C(fetched), only download and render the chart. With C(inspected), only read it.
         """
         directory = self._arguments["relative_to"]
         self._values = _values.read_values(self.chart, directory=directory, loader=self._action._loader)
         setting = _expressions.Evaluator(self._action._templar, self._variables).evaluate_for_roles
         source = _source.ChartSource(self.chart, directory, self._helm, setting, self._show_progress)
-        if not self._action._task.check_mode:
+        only_inspects = self._arguments["state"] == "inspected"
+        if not self._action._task.check_mode and not only_inspects:
             source.pin(source.digest)
         cluster = self._observe()
         before = self._history.deployed.objects if self._history.deployed else []
@@ -136,7 +141,10 @@ class _Release:
         reason = self._history.explain_difference(source.digest, self._values)
         if not reason and missing:
             reason = "objects are missing"
-        if self._arguments["state"] == "fetched":
+        if only_inspects:
+            if reason:
+                self.result["kube_versions"] = {self.chart.title: source.content.kube_version}
+        elif self._arguments["state"] == "fetched":
             if reason:
                 self._check_early(self._build_wanted(source), cluster, before=before)
         elif reason:

@@ -29,9 +29,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _ru
 def read_version_change(topology: Topology, hostvars: Mapping[str, Any], *, minor: bool) -> VersionChange:
     """Return what the tasks before the preflight have learnt about the running versions."""
     names = [name for name in topology["hosts"] if name in hostvars]
+    cluster = _observation.find_registered(hostvars, names, "upgrade_cluster", key="servers")
+    if _run_plan.load().survey.to_upgrade:
+        # The report of the upgrade has them.
+        cluster = {**cluster, "blocked_pods": []}
     return VersionChange(
         observations=_observation.get_for_cluster(topology, hostvars),
-        cluster=_observation.find_registered(hostvars, names, "upgrade_cluster", key="servers"),
+        cluster=cluster,
         etcd=_observation.find_registered(hostvars, names, "etcd_cluster", key="members"),
         minor=minor,
     )
@@ -62,6 +66,7 @@ class ActionModule(_base.LocalAction):
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "accept": {"type": "list", "elements": "str", "default": []},
         "flannel_network": {"type": "dict", "default": {}},
         "minor": {"type": "bool", "default": False},
         "restores": {"type": "bool", "default": False},
@@ -71,6 +76,11 @@ class ActionModule(_base.LocalAction):
         findings = _checks.run_checks(_collect_facts(arguments, task_vars))
         errors = _checks.format_findings(findings, ERROR)
         notes = _checks.format_findings(findings, NOTE)
+        report, has_error = self._report_obstacles(task_vars, accepted=arguments["accept"])
+        if has_error:
+            errors += report
+        else:
+            notes += report
         for line in _checks.format_findings(findings, WARNING):
             self._display.warning(line)
         for line in notes:
@@ -78,3 +88,15 @@ class ActionModule(_base.LocalAction):
         if errors:
             raise _base.Refused("\n".join(["The run stops because of these errors:", *errors]))
         return {"notes": notes}
+
+    def _report_obstacles(self, task_vars: Mapping[str, Any], *, accepted: list[str]) -> tuple[list[str], bool]:
+        """Return the report of what would break an upgrade, and whether it stops the run."""
+        survey = _run_plan.load().survey
+        if not survey.to_upgrade:
+            return [], False
+
+        # Other runs should not pay for loading this code.
+        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _obstacles, _upgrade_facts
+
+        facts = _upgrade_facts.collect(_cluster_topology.get_topology(task_vars), task_vars["hostvars"], survey=survey)
+        return _obstacles.build_report(facts, accepted=accepted, shows_all=self.is_verbose)

@@ -28,6 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
     _rejoin,
     _run_plan,
     _steps,
+    _upgrade_scope,
 )
 
 MAX_SHOWN_ADDRESSES = 10
@@ -67,6 +68,8 @@ class Planner:
         found_addresses = self._identify(observations) if self._arguments["identify"] else {}
 
         playbook = plan.cluster.playbook
+        if playbook.upgrades:
+            survey = _upgrade_scope.add_upgraded_hosts(survey, self._topology, observations)
         nodes = {name: observations[name] for name in survey.nodes} if playbook.renews_pods else {}
         renewing = _host_plans.select_nodes_to_renew(self._hostvars, nodes, drain=playbook.drains)
         rebuilding = self._read_nodes_to_rebuild(playbook, observations)

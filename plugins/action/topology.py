@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
     render,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks as _addon_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote
@@ -372,6 +372,9 @@ class ActionModule(_base.LocalAction):
                 task_vars=state.task_vars,
                 folder=state.inventory_directory,
             )
+        if state.playbook.upgrades and not state.problems:
+            dropped = _schema_checks.find_dropped_settings(state.inventory, pools=pools)
+            _run_folder.write(_schema_checks.DROPPED_SETTINGS, list(dropped))
         return _schema_checks.check(state.inventory, pools=pools)
 
     def _check_manifests(self, state: _CheckState) -> None:

@@ -19,9 +19,11 @@ extends_documentation_fragment:
   - quorate.kubernetes._internal
 options:
   state:
-    description: V(fetched) changes nothing in the cluster. It fetches definitions and charts, and refuses what V(present) would refuse.
+    description:
+      - V(fetched) changes nothing in the cluster. It fetches definitions and charts, and refuses what V(present) would refuse.
+      - V(inspected) only returns what the add-ons need of Kubernetes.
     type: str
-    choices: [fetched, present]
+    choices: [fetched, inspected, present]
     default: present
   wait:
     description: Whether pods can run, so that it may wait for them.
@@ -43,4 +45,19 @@ addons:
   type: list
   elements: str
   sample: [coredns, storage, shop]
+kube_versions:
+  description: The C(kubeVersion) of the chart, for each release that V(present) would install or upgrade.
+  returned: with V(inspected)
+  type: dict
+  sample: {shop/shop: "< 1.37.0-0"}
+types:
+  description: Each C(api_version) and C(kind) of the manifests, with the C(places) that have it.
+  returned: with V(inspected)
+  type: list
+  elements: dict
+unread:
+  description: The charts that could not be inspected, and why.
+  returned: with V(inspected)
+  type: list
+  elements: str
 """

@@ -88,9 +88,11 @@ options:
     description: The directory of the inventory, where relative paths begin. The default is that of the playbook.
     type: path
   state:
-    description: V(fetched) downloads, pins and renders the chart, and does not change the cluster. V(removable) only refuses what V(absent) would.
+    description:
+      - V(fetched) downloads, pins and renders the chart, and does not change the cluster. V(removable) only refuses what V(absent) would.
+      - V(inspected) only returns RV(kube_versions).
     type: str
-    choices: [absent, fetched, present, removable]
+    choices: [absent, fetched, inspected, present, removable]
     default: present
   wait:
     description: Whether to wait until the objects are ready, or gone.
@@ -112,6 +114,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+kube_versions:
+  description: The C(kubeVersion) of the chart, for each release that V(present) would install or upgrade.
+  returned: with V(inspected), if the release differs
+  type: dict
+  sample: {shop/shop: "< 1.37.0-0"}
 plan:
   description: The chart, and what happens to each object that differs.
   returned: success

@@ -23,6 +23,12 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  accept:
+    description:
+      - Internal. The names of findings about an upgrade that are not reported.
+    type: list
+    elements: str
+    default: []
   restores:
     description:
       - Whether the run restores a snapshot. The etcd directories may change then.

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream impor
 from lab import golang, paths, programs
 from lab.process import LabError, run
 from lab.versions import LOCKS, minor
+from tests.new_version import apis
 
 READER = Path(__file__).parent / "schema_reader"
 GATE_HISTORY = "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"
@@ -39,7 +40,7 @@ def list_defaults() -> list[tuple[str, str]]:
 
 
 def generate(package: str, version: str, cache: paths.Cache) -> Path:
-    """Write the schema of a release that has a lock in lab/go."""
+    """Write the schema of a release that has a lock in lab/go. Kubernetes also gets its table of APIs."""
     lock = LOCKS / package / version
     if not lock.is_dir():
         raise LabError(f"{package} {version} has no lock in {LOCKS}; run 'python3 -m lab lock --only {package}'")
@@ -61,6 +62,7 @@ def generate(package: str, version: str, cache: paths.Cache) -> Path:
         command = [go, "run", "-trimpath", "-gcflags=all=-dwarf=false", *sources, str(request)]
         schema = json.loads(run(command, env=native, timeout=TIMEOUT).stdout)
     if package == "kubernetes":
+        apis.generate(version, golang.sources_of(cache, "k8s.io/kubernetes", version))
         for name, flags in schema["flags"].items():
             schema["flags"][name] = {flag.replace("_", "-"): kind for flag, kind in flags.items()}
         module = run([go, "list", "-m", "-f={{.Dir}}", "k8s.io/kubernetes"], env=target, cwd=lock, timeout=TIMEOUT)

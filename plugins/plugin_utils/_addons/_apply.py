@@ -71,6 +71,25 @@ class AddonInstaller:
             if addon.chart:
                 self._run_helm_release(addon, state="fetched")
 
+    def inspect(self) -> dict[str, Any]:
+        """Return what the add-ons need of Kubernetes. L(fetch) decides whether a chart that fails stops the run."""
+        wanted = self._wanted
+        places: dict[tuple[str, str], list[str]] = {}
+        for manifests in (*wanted.objects.values(), wanted.others, self._variables.read_network_and_cloud_objects()):
+            for manifest in manifests:
+                places.setdefault((manifest["apiVersion"], manifest["kind"]), []).append(manifest.place)
+        kube_versions = {}
+        unread = []
+        for addon in wanted.addons:
+            if not addon.chart:
+                continue
+            try:
+                kube_versions.update(self._run_helm_release(addon, state="inspected").get("kube_versions", {}))
+            except _base.Refused as error:
+                unread.append(str(error))
+        types = [{"api_version": version, "kind": kind, "places": found} for (version, kind), found in places.items()]
+        return {"types": types, "kube_versions": kube_versions, "unread": unread}
+
     def warn_of_refused_pods(self, addons: Iterable[Addon]) -> None:
         """Check the manifests of the user against Pod Security, for a cluster that has no API server yet."""
         groups = [self._wanted.objects[addon.name] for addon in addons if addon.manifests]
@@ -187,7 +206,7 @@ class AddonInstaller:
         return changed or record in self._changed_objects
 
     def _install_chart(self, addon: Addon) -> bool:
-        changed = self._run_helm_release(addon, state="present")
+        changed = bool(self._run_helm_release(addon, state="present").get("changed"))
         # Helm deletes an object that has left the chart, also if an earlier add-on has just taken it over.
         if changed and not self._check_mode:
             for record, objects in self._changed_objects.items():
@@ -200,8 +219,7 @@ class AddonInstaller:
             addon = Addon(removal.name, chart={"namespace": namespace, "release": name})
             self._run_helm_release(addon, state=state)
 
-    def _run_helm_release(self, addon: Addon, *, state: str) -> bool:
-        """Run the action helm_release, and return whether the release has changed."""
+    def _run_helm_release(self, addon: Addon, *, state: str) -> dict[str, Any]:
         arguments = {
             "name": addon.name,
             "chart": dict(addon.chart),
@@ -217,8 +235,7 @@ class AddonInstaller:
             "defined": self._defined_crds,
             "namespaces": [other.namespace for other in self._wanted.addons if other.namespace],
         }
-        result = self._run_action("helm_release", arguments, addon=addon)
-        return bool(result.get("changed"))
+        return self._run_action("helm_release", arguments, addon=addon)
 
     def _may_lack_kinds(self) -> bool:
         """Return whether check mode has skipped a step that would create kinds or namespaces."""

@@ -165,10 +165,13 @@ class AddonVariables:
         return self._read(_reader.ManifestInput(rendered=[source]))
 
     def list_network_and_cloud_objects(self) -> list[ObjectIdentity]:
+        return [identify(manifest) for manifest in self.read_network_and_cloud_objects()]
+
+    def read_network_and_cloud_objects(self) -> list[Manifest]:
         """Return the objects of the CNI and of the cloud controller manager."""
         network_objects = self._read_variables(_inventory_check.NETWORK_VARIABLES)
         cloud_objects = self._read_variables(_inventory_check.CLOUD_VARIABLES)
-        return [identify(manifest) for manifest in network_objects + cloud_objects]
+        return network_objects + cloud_objects
 
     def read_pod_security(self, wanted: WantedAddons) -> dict[str, str]:
         """Return the Pod Security levels that the inventory sets, by namespace."""

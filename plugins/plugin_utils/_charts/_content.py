@@ -67,6 +67,14 @@ class ChartContent:
         """Whether a template may depend on objects or APIs of the cluster."""
         return "lookup " in self.text or ".APIVersions" in self.text
 
+    @property
+    def kube_version(self) -> str:
+        """The versions of Kubernetes that the chart accepts; empty for all."""
+        try:
+            return self.read_metadata("kubeVersion")
+        except ChartError:
+            return ""
+
     def list_crd_files(self) -> dict[str, str]:
         """Return the text of the manifests in the directory crds, and in those of all dependencies, by path."""
         texts = {}

@@ -13,11 +13,11 @@ import datetime
 import functools
 import gzip
 import json
-import zlib
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _content, _objects, _values
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _helm_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects, _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
 DEPLOYED = "deployed"
@@ -64,12 +64,10 @@ class Revision:
     def record(self) -> dict[str, Any]:
         """The release as Helm has stored it: gzipped JSON in base64, inside the base64 of the Secret."""
         try:
-            packed = base64.b64decode(base64.b64decode(self.secret["data"]["release"]))
-            decompressor = zlib.decompressobj(zlib.MAX_WBITS | 16)
-            release = json.loads(decompressor.decompress(packed, _content.MAX_CHART_BYTES))
+            release = _helm_record.decode(base64.b64decode(self.secret["data"]["release"]))
             mappings = {key: dict(release.get(key) or {}) for key in ("chart", "config", "info")}
             return {**release, **mappings, "manifest": str(release.get("manifest") or "")}
-        except (AttributeError, KeyError, TypeError, ValueError, zlib.error):
+        except _helm_record.ERRORS:
             raise self._build_damage_error() from None
 
     @property

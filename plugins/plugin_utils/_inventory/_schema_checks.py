@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, TypedDict
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _flag_checks,
     _network,
+    _trial,
     _version_checks,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
@@ -28,6 +30,18 @@ def _list_node_variables() -> Iterator[str]:
 
 
 POOL_VARIABLES = tuple(_list_node_variables())
+DROPPED_SETTINGS = "dropped-settings"
+"""The file in the folder of the run that takes the result of L(find_dropped_settings) to the preflight."""
+
+
+class DroppedSetting(TypedDict):
+    """A setting of hosts or of a pool that the previous minor version accepts, and the wanted one does not."""
+
+    name: str
+    what: str
+    prevents_start: bool
+    hosts: list[str]
+    pool: str
 
 
 def check(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> tuple[list[Problem], list[str]]:
@@ -55,6 +69,42 @@ def check(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> tu
     for pool, variables in pools.items():
         report(_flag_checks.check_pool(inventory, variables), place=f"pool {pool}")
     return errors, [_format_warning(**entry) for entry in merge(warnings, all_hosts=inventory.hosts)]
+
+
+def find_dropped_settings(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> Iterator[DroppedSetting]:
+    """Yield what Kubernetes has removed or locked. A name that neither version knows may be of the user's build."""
+    version = _version_checks.select_valid_versions(inventory).get("kubernetes")
+    if inventory.trial.request == _trial.BEGIN:
+        version = inventory.trial.version
+    if not version:
+        return
+    wanted = _version.parse(version)
+    previous = f"{wanted.major}.{wanted.minor - 1}.0"
+    for program in _schema.PROGRAMS:
+        if program.package != "kubernetes" or not _is_used(program, inventory):
+            continue
+        owners = [(hosts, "", inventory.variables.get(hosts[0], {})) for hosts in _group_hosts(program, inventory)]
+        owners += [([], pool, variables) for pool, variables in pools.items()]
+        for hosts, pool, variables in owners:
+            before = {
+                mistake.name for mistake in _find_mistakes(program, variables, version=previous, inventory=inventory)
+            }
+            for mistake in _find_mistakes(program, variables, version=version, inventory=inventory):
+                if mistake.name and mistake.name not in before:
+                    is_fatal = mistake.prevents_start and not _may_tolerate(program, variables, mistake.name)
+                    yield DroppedSetting(
+                        name=mistake.name, what=mistake.what, prevents_start=is_fatal, hosts=hosts, pool=pool
+                    )
+
+
+def _may_tolerate(program: _schema.Program, variables: Mapping[str, Any], name: str) -> bool:
+    """Return whether a program may start although its flag feature-gates has this gate.
+
+    kube-proxy takes its gates from its file, and an emulated version has its own locks.
+    """
+    flags = variables.get(program.flags_variable) or {}
+    is_in_flag = name in str(flags.get("feature-gates"))
+    return is_in_flag and (program.name == "kube-proxy" or bool(flags.get("emulated-version")))
 
 
 def _format_warning(*, where: str, what: str, remedy: str) -> str:

@@ -175,6 +175,10 @@ RULES: Mapping[str, ValueRule] = {
     "cluster_accept_unsupported": _require_pattern(
         "kubernetes or etcd with one minor version, such as kubernetes=1.38,", _MINOR_VERSION
     ),
+    "upgrade_accept": _require_pattern(
+        "the name of a finding of the preview, such as release:shop/web,",
+        re.compile(r"(api|client|pod|release|setting):.+"),
+    ),
     "cluster_api_virtual_router_id": _require_range("a number", 0, 255),
     "cluster_history_length": _require_range("a number of runs", 1),
     "cluster_remote_keep": _RETENTION,

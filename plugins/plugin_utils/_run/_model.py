@@ -85,6 +85,8 @@ class Survey:
     etcd: Hosts = ()  # all members, first those that answer through the quorum
     with_quorum: Hosts = ()
     other_version: Hosts = ()  # run a component in another version than the inventory wants
+    to_upgrade: Hosts = ()  # the same in the playbook upgrade, unless they go back to an older Kubernetes
+    masters_to_upgrade: Hosts = ()  # those that get a newer Kubernetes
     renew_pods: Hosts = ()  # have outdated pods, and the playbook may drain them for that
     rebuild_runtime: Hosts = ()  # are named in container_runtime_rebuild
     canaries: Hosts = ()  # of an earlier run, which have yet to pass the smoke test

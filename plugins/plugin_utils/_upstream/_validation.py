@@ -28,11 +28,18 @@ MIN_SIMILARITY = 0.8
 
 @dataclasses.dataclass(frozen=True)
 class Mistake:
-    """What is wrong with a setting. If it is not an error, it is a warning."""
+    """What is wrong with a setting. If it is not an error, it is a warning.
+
+    Attributes:
+        name: the flag, gate or key, if the schema lacks or locks it.
+        prevents_start: whether the official program does not start with it.
+    """
 
     what: str
     remedy: str
     is_error: bool = False
+    name: str = ""
+    prevents_start: bool = False
 
 
 class Validator:
@@ -70,7 +77,7 @@ class Validator:
         if name not in self._flags:
             # _etcd/_flags refuses it, and knows the successors of removed flags.
             if self._program.name != "etcd" or not self._schema.describes(self._version):
-                yield self._report_unknown(place, effect="does not start with it", remedy=self._suggest_flag(name))
+                yield self._report_unknown(name, place=place, remedy=self._suggest_flag(name))
         elif name == "feature-gates":
             yield from self._validate_gates_flag(text, place=place)
         elif needed := _types.check_flag(text, self._flags[name]):
@@ -90,10 +97,10 @@ class Validator:
         gates = self._schema.gates
         place = f"the gate {show_name(name)} of {place}"
         if name not in gates:
-            yield self._report_unknown(place, effect="does not start with it", remedy=_suggest(name, gates))
+            yield self._report_unknown(name, place=place, remedy=_suggest(name, gates))
         elif gates[name] not in (None, is_on):
             what = f"{place} is locked to {json.dumps(gates[name])} in {self._title}, which does not start with it"
-            yield Mistake(what, "Remove it")
+            yield Mistake(what, "Remove it", name=name, prevents_start=True)
 
     def _validate_value(self, value: Any, expected: Any, *, place: str) -> Iterator[Mistake]:
         if value is None:
@@ -109,14 +116,15 @@ class Validator:
     def _validate_mapping(
         self, mapping: Mapping[Any, Any], fields: Mapping[str, Any], *, place: str
     ) -> Iterator[Mistake]:
-        effect = "ignores it" if self._program.name in IGNORE_UNKNOWN_KEYS else "does not start with it"
+        is_ignored = self._program.name in IGNORE_UNKNOWN_KEYS
         for key, value in mapping.items():
             key_place = f"{place}.{show_name(str(key))}"
             expected = fields.get(key, fields.get("*"))
             if expected is not None:
                 yield from self._validate_value(value, expected, place=key_place)
             elif value is not None:
-                yield self._report_unknown(key_place, effect=effect, remedy=self._suggest_key(str(key), fields))
+                remedy = self._suggest_key(str(key), fields)
+                yield self._report_unknown(str(key), place=key_place, remedy=remedy, is_ignored=is_ignored)
 
     @property
     def _title(self) -> str:
@@ -125,12 +133,15 @@ class Validator:
     def _report_type(self, place: str, needed: str, *, remedy: str) -> Mistake:
         return Mistake(f"{place} is not {needed}, so {self._program.name} would not start", remedy, is_error=True)
 
-    def _report_unknown(self, place: str, *, effect: str, remedy: str) -> Mistake:
+    def _report_unknown(self, name: str, *, place: str, remedy: str, is_ignored: bool = False) -> Mistake:
         if self._schema.describes(self._version):
-            return Mistake(f"{place} is unknown to {self._title}, which {effect}", remedy or "Remove it")
+            effect = "ignores it" if is_ignored else "does not start with it"
+            what = f"{place} is unknown to {self._title}, which {effect}"
+            return Mistake(what, remedy or "Remove it", name=name, prevents_start=not is_ignored)
         return Mistake(
             f"{place} is unknown to {self._title}, and the collection has no schema of {self._version}",
             remedy or "Check that this version knows it",
+            name=name,
         )
 
     def _suggest_flag(self, name: str) -> str:

@@ -10,6 +10,7 @@
     # It checks all hosts together, also without run_once. With run_once Ansible would run the rescue section on one host only.
     - name: Check the hosts, settings and versions
       quorate.kubernetes.preflight:
+        accept: "{{ upgrade_accept | default([]) | quorate.kubernetes.as_list }}"
         minor: "{{ upgrade_minor | default(false) }}"
         # The playbook restore sets it.
         restores: "{{ __cluster_restores }}"

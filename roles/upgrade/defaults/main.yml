@@ -20,6 +20,9 @@ upgrade_only: []
 # A release of the next minor version of Kubernetes begins a trial, and rollback or complete ends it. Only as an extra variable.
 upgrade_trial: ""
 
+# Findings of the preview that neither stop the upgrade nor warn, by the names in its report, such as release:shop/web.
+upgrade_accept: []
+
 # Whether the run may change the minor version. The playbooks upgrade and restore set it.
 upgrade_minor: false
 

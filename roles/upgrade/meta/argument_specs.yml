@@ -54,6 +54,13 @@ argument_specs:
           - An empty value from an expression or from C(-e) is refused.
         type: str
         default: ''
+      upgrade_accept:
+        description:
+          - Findings of the preview that neither stop the upgrade nor warn, as a list or separated by commas.
+          - The report has the name of each finding, such as C(release:shop/web).
+        type: list
+        elements: str
+        default: []
       upgrade_minor:
         description:
           - Whether the run may change the minor version. The playbooks upgrade and restore set it.

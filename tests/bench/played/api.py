@@ -328,6 +328,23 @@ class Server(Member):
             result["etcd"] = self.etcd_info({"endpoints": given["etcd_endpoints"], "required": False})
         return result
 
+    def upgrade_info(self, given):
+        """A test may write what the cluster has into /upgrade_info.json of a master."""
+        path = self.path("/upgrade_info.json")
+        found = json.loads(path.read_text()) if path.exists() else {}
+        return {
+            **{name: found.get(name, []) if given["version"] else [] for name in ("unstable_apis", "releases")},
+            "refused_pods": [pod for pod in found.get("refused_pods", []) if pod["node"] in given["drains"]],
+            "unread": [],
+        }
+
+    def audit_log_info(self, given):
+        # Few runs need it.
+        from ansible_collections.quorate.kubernetes.plugins.modules.audit_log_info import ClientFinder
+
+        apis = {f"{api['api_version']}/{api['plural']}" for api in given["apis"]}
+        return ClientFinder(apis).read(str(self.path(given["path"])))
+
     def api_clients_info(self, given):
         self._server(given)
         return {"workloads": []}

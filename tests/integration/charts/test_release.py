@@ -298,3 +298,13 @@ def test_plan_depends_on_the_inputs_and_not_on_generated_values(node):
         f'cluster: "release {node.namespace}/shop: upgrade" has other content'
     ]
     assert node.statuses() == ["deployed"]
+
+
+@pytest.mark.long
+def test_inspection_returns_the_kube_version_only_of_a_release_that_would_change(node):
+    chart = node.folder / "shop/Chart.yaml"
+    chart.write_text('apiVersion: v2\nname: shop\nversion: 1.0.0\nkubeVersion: "< 1.99.0-0"\n')
+    assert node.run(state="inspected")["kube_versions"] == {f"{node.namespace}/shop": "< 1.99.0-0"}
+    assert node.statuses() == []
+    node.run(wait=False)
+    assert "kube_versions" not in node.run(state="inspected")

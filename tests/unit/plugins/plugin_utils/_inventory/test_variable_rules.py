@@ -153,6 +153,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
         [[], ["kubernetes=1.38", "etcd=3.8"]],
         [["kubernetes"], ["1.38"], ["kubernetes=1.38.0"], ["kubernetes=1.*"], ["runc=2.0"]],
     ),
+    "upgrade_accept": ([[], ["release:shop/web", "client:system:anonymous"]], [["all"], ["shop/web"], ["pod:"]]),
     "cluster_api_virtual_router_id": ([0, 255], [-1, 256]),
     "cluster_history_length": ([1, 100], [0]),
     "cluster_remote_keep": ([0, 30], [-1]),

@@ -1,0 +1,6 @@
+---
+- name: Read which APIs and versions the add-ons need
+  quorate.kubernetes.addons:
+    state: inspected
+  register: __addons_inspected
+  when: __upgrade_risks.removed_apis | length > 0 or cluster_topology.addons | length > 0
