@@ -20,6 +20,8 @@ major_changes:
   - Automatic updates - needrestart restarts no component. ``status`` names those with replaced libraries, and ``reboot`` reboots their hosts.
   - Schemas - flags, feature gates and the configuration of kubelet, kube-proxy and the scheduler are checked against upstream's schemas.
   - Upgrades - a cluster keeps its versions until you run ``upgrade``. ``pin`` adds the checksums of a new version.
+  - Upgrades - before a host changes, ``upgrade`` reports the settings, APIs, Helm releases, clients and pods that would break or block it.
+    ``upgrade_accept`` accepts a finding. See docs/upgrade-preview.md.
   - Certificates - playbooks renew certificates, and rotate CAs and keys. ``rotate_passphrases`` and ``rotate_all`` lock out whoever had ``pki``.
   - Backups - ``backup`` saves etcd and the keys, also to a bucket. ``drill`` tests a backup, and ``restore`` restores it. New clusters save daily snapshots.
   - Recovery - without a quorum, ``restore`` with ``restore_from=members`` rebuilds etcd from the member with the newest data, and ``backup`` saves that data.
