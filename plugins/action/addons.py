@@ -11,6 +11,8 @@ import socket
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible.errors import AnsibleError
+
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Addons
@@ -81,11 +83,10 @@ class ActionModule(_base.Action):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
         variables = _wanted.AddonVariables(self, task_vars)
+        if arguments["state"] == "inspected":
+            return {"changed": False, **self._inspect(variables, task_vars)}
         wanted = variables.read_addons()
         installer = _apply.AddonInstaller(self, task_vars, variables, wanted)
-        names = [addon.name for addon in wanted.addons]
-        if arguments["state"] == "inspected":
-            return {"changed": False, "addons": names, **installer.inspect()}
         reported = _find_observed_addons(task_vars)
         if arguments["state"] == "present" and self._needs_observation(reported, task_vars):
             reported = installer.observe()
@@ -101,7 +102,16 @@ class ActionModule(_base.Action):
                     installer.warn_of_refused_pods(decision.addons)
         except _base.Refused as error:
             return {**installer.result, "failed": True, "msg": str(error)}
-        return {**installer.result, "addons": names}
+        return {**installer.result, "addons": [addon.name for addon in wanted.addons]}
+
+    def _inspect(self, variables: _wanted.AddonVariables, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Inspect the add-ons of the user. Those of the collection fit each supported version."""
+        try:
+            wanted = variables.read_addons(with_built_in=False)
+            return _apply.AddonInstaller(self, task_vars, variables, wanted).inspect()
+        except (_base.Refused, AnsibleError) as error:
+            # They may need what a hook or a later stage provides.
+            return {"types": [], "kube_versions": {}, "unread": [f"the add-ons: {error}"]}
 
     def _needs_observation(self, observed: Addons | None, task_vars: Mapping[str, Any]) -> bool:
         """Return whether the records are unknown, or this run may have changed them."""

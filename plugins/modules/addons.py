@@ -41,7 +41,7 @@ EXAMPLES = r"""
 RETURN = r"""
 addons:
   description: The add-ons of the inventory, in their order.
-  returned: success
+  returned: with V(fetched) and V(present)
   type: list
   elements: str
   sample: [coredns, storage, shop]
@@ -56,7 +56,7 @@ types:
   type: list
   elements: dict
 unread:
-  description: The charts that could not be inspected, and why.
+  description: The add-ons that could not be inspected, and why.
   returned: with V(inspected)
   type: list
   elements: str

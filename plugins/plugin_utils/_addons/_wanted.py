@@ -144,9 +144,9 @@ class AddonVariables:
     def __getitem__(self, name: str) -> Any:
         return self._action._templar.template(self._task_vars[name])
 
-    def read_addons(self) -> WantedAddons:
+    def read_addons(self, *, with_built_in: bool = True) -> WantedAddons:
         """Read all enabled add-ons and their objects. Refuse if two of them have the same object."""
-        built_in = [addon for addon in BUILT_IN.values() if self._is_on(addon.switch)]
+        built_in = [addon for addon in BUILT_IN.values() if with_built_in and self._is_on(addon.switch)]
         extra = _rows.parse_extra_addons(self._read_structure(EXTRA))
         addons = _rows.sort_addons(built_in + extra)
         objects = {addon.name: self._add_definitions(addon, self.read_objects(addon)) for addon in addons}

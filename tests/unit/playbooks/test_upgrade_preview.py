@@ -37,14 +37,14 @@ def find(severity, run):
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
-    found = Cluster(tmp_path_factory.mktemp("played"), masters=1)
+    found = Cluster(tmp_path_factory.mktemp("played"), masters=3)
     found.add_workers(1)
     found.variables["masters_controller_manager_flags"] = {"concurrent-service-syncs": 2}
     found.variables["workers_kubelet_config"] = {"featureGates": {"HostnameOverride": False}}
     found.variables["addons_objects"] = [{"apiVersion": API, "kind": KIND, "metadata": {"name": "fast"}}]
     found.playbook("site").ok()
     found.host("m1").path("/upgrade_info.json").write_text(json.dumps(RISKS))
-    log = found.host("m1").path("/var/log/kubernetes/kube-apiserver/audit.log")
+    log = found.host("m2").path("/var/log/kubernetes/kube-apiserver/audit.log")
     log.parent.mkdir(parents=True, exist_ok=True)
     log.write_text(json.dumps(EVENT, separators=(",", ":")))
     return found
