@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
@@ -99,4 +99,8 @@ class ActionModule(_base.LocalAction):
         from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _obstacles, _upgrade_facts
 
         facts = _upgrade_facts.collect(_cluster_topology.get_topology(task_vars), task_vars["hostvars"], survey=survey)
-        return _obstacles.build_report(facts, accepted=accepted, shows_all=self.is_verbose)
+        report, obstacles = _obstacles.build_report(facts, accepted=accepted, shows_all=self.is_verbose)
+        if obstacles:
+            # By the end of the run, the report has left the screen.
+            _run_folder.append(_run_folder.NEXT_STEPS, [f'read the warnings above, after "{report[0]}"'])
+        return report, any(obstacle.is_error for obstacle in obstacles)

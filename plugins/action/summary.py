@@ -16,8 +16,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan
 
-NOTED = "next_steps"
-
 UNAPPROVED = "The run has finished, but has made changes that the approved plan does not have:"
 AFTER_UNAPPROVED = (
     "They were not undone. Review them. If neither the cluster nor a variable has changed during the run, "
@@ -103,7 +101,7 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
         next_steps.extend(_suggest_in_trial(topology, task_vars))
     elif changes:
         next_steps.append(_suggest_after_check(topology))
-    next_steps.extend(dict.fromkeys(_run_folder.read_entries(NOTED)))
+    next_steps.extend(dict.fromkeys(_run_folder.read_entries(_run_folder.NEXT_STEPS)))
     if outdated:
         command = _format_command("quorate.kubernetes.site", task_vars)
         next_steps.append(f"drain these nodes and replace their pods: {command} {_outdated_pods.DRAIN_OPTION}")
@@ -134,7 +132,7 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if arguments["state"] == "noted":
-            _run_folder.append(NOTED, [line.strip() for line in arguments["next"]])
+            _run_folder.append(_run_folder.NEXT_STEPS, [line.strip() for line in arguments["next"]])
             return {}
         run = _collect_run(arguments, task_vars)
         lines = _summary.format_summary(run)

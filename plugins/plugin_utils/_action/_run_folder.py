@@ -18,6 +18,9 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 
+NEXT_STEPS = "next_steps"
+"""The entries of this file end the summary of the run."""
+
 
 def path(name: str) -> Path:
     """Return the path of a shared file or directory, and create its parents unless the run has ended."""

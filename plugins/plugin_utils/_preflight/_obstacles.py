@@ -158,8 +158,10 @@ def _list_unread(facts: UpgradeFacts) -> Iterator[Obstacle]:
         yield Obstacle("", f"Could not be checked: {line.removesuffix('.')}", "Remove the cause, or check it yourself")
 
 
-def build_report(facts: UpgradeFacts, *, accepted: Collection[str], shows_all: bool = False) -> tuple[list[str], bool]:
-    """Return the lines of the report, and whether it has an error. Its texts come from users of the cluster."""
+def build_report(
+    facts: UpgradeFacts, *, accepted: Collection[str], shows_all: bool = False
+) -> tuple[list[str], list[Obstacle]]:
+    """Return the lines of the report, and the obstacles that are not accepted."""
     found = find_obstacles(facts)
     obstacles = [obstacle for obstacle in found if to_one_line(obstacle.name) not in accepted]
     errors = sum(obstacle.is_error for obstacle in obstacles)
@@ -178,10 +180,11 @@ def build_report(facts: UpgradeFacts, *, accepted: Collection[str], shows_all: b
             lines.append(to_one_line(f"The audit log of {master} was read back to {log['since']}."))
     if any(obstacle.name for obstacle in obstacles):
         lines.append("To accept a finding, add the name in its brackets to upgrade_accept.")
-    return lines, bool(errors)
+    return lines, obstacles
 
 
 def _format_obstacle(obstacle: Obstacle) -> list[str]:
+    """Its texts may come from any user of the cluster."""
     severity = "ERROR" if obstacle.is_error else "WARNING"
     name = f" [{to_one_line(obstacle.name)}]" if obstacle.name else ""
     return [f"  {severity}{name} {to_one_line(obstacle.what)}.", f"    -> {to_one_line(obstacle.remedy)}."]

@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.action import preflight
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import NODE_SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
@@ -133,6 +134,7 @@ def run(
     network: Mapping[str, Any] | None = None,
     w1: Mapping[str, Any] | None = None,
     other_version: bool = False,
+    registered: Mapping[str, Any] | None = None,
 ) -> dict[str, Any]:
     """The result for the hosts m1 and w1.
 
@@ -141,10 +143,12 @@ def run(
         network: the wanted network of flannel, if it is not that of the cluster.
         w1: changed parts of the observation of w1.
         other_version: whether a host runs another version than the wanted one.
+        registered: results of earlier tasks on w1.
     """
     task = mock.MagicMock(check_mode=False, async_val=0, diff=False, args={"flannel_network": dict(network or NETWORK)})
     action = preflight.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
     hosts = {"m1": host("m1", observed=OBSERVED), "w1": host("w1", observed={**OBSERVED, **(w1 or {})})}
+    hosts["w1"].update(registered or {})
     variables = {
         "ansible_play_hosts": ["m1", "w1"],
         "cluster_topology": {**TOPOLOGY, **(topology or {})},
@@ -238,3 +242,11 @@ def test_override_of_a_wanted_component_stops_only_the_playbooks_that_apply_the_
         True,
         False,
     )
+
+
+@pytest.mark.parametrize("unread", [[], ["the pods"]])
+def test_summary_points_to_warnings_about_an_upgrade(unread) -> None:
+    _run_plan.save(_model.Plan(survey=_model.Survey(to_upgrade=["w1"])))
+    risks = {"removed_apis": [], "releases": [], "refused_pods": [], "unread": unread}
+    assert not run({"hooks": []}, registered={"__upgrade_risks": risks}).get("failed")
+    assert len(list(_run_folder.read_entries(_run_folder.NEXT_STEPS))) == len(unread)

@@ -76,8 +76,8 @@ def test_dropped_settings(variable, value, fatal):
 def test_report_is_short_and_printable_and_accepts_only_what_is_named(shows_all, count):
     pods = [POD | {"pod": f"a/{number}", "cause": "\x1b[2J\n"} for number in range(100)]
     given = facts(refused_pods=pods, strict_nodes=["w1"])
-    lines, has_error = _obstacles.build_report(given, accepted=["pod:a/1"], shows_all=shows_all)
-    assert (has_error, sum("[pod:" in line for line in lines)) == (True, count)
+    lines, obstacles = _obstacles.build_report(given, accepted=["pod:a/1"], shows_all=shows_all)
+    assert (len(obstacles), sum("[pod:" in line for line in lines)) == (99, count)
     assert all(line.isprintable() for line in lines)
 
 
