@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan
 
+REPAIR = "repair these hosts, and run site for them. The playbook status shows what is broken."
 UNAPPROVED = "The run has finished, but has made changes that the approved plan does not have:"
 AFTER_UNAPPROVED = (
     "They were not undone. Review them. If neither the cluster nor a variable has changed during the run, "
@@ -93,7 +94,7 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
 
     next_steps = []
     if left_out or lost:
-        next_steps.append("repair these hosts, and run site for them. The playbook status shows what is broken.")
+        next_steps.append(REPAIR)
     if not is_check:
         # A restore on empty masters looks like a new cluster, but has its own next step.
         playbook_steps = [step for step in arguments["next"] if step]
@@ -139,4 +140,5 @@ class ActionModule(_base.LocalAction):
         self._display.display("\n".join(lines))
         if not run.is_check and (unapproved := _gate.describe_unapproved()):
             raise _base.Refused("\n".join([UNAPPROVED, *unapproved, AFTER_UNAPPROVED]))
-        return {"absent": sorted({*run.left_out, *run.lost}), "lines": lines}
+        further_steps = [step for step in run.then if step != REPAIR]
+        return {"absent": sorted({*run.left_out, *run.lost}), "lines": lines, "next": further_steps}

@@ -15,7 +15,7 @@ description:
     and each batch of a play prints a line too.
   - Ansible prints nothing about a task before it ends. Draining a node or adding an etcd member can take minutes. So the callback prints a
     line at each interval, with the name of the task and the hosts on which it still runs.
-  - At the end it prints how long the run took. After a failure it prints the first one, the changes until then, and what to do next.
+  - At the end it prints how long the run took. After a failure it prints the cause, the changes until then, and what to do next.
   - The other output of Ansible stays as it is. Each line is written at once, also to a pipe or a file, such as the log of a CI job.
   - It runs nothing on the hosts.
 requirements:
@@ -76,6 +76,7 @@ class CallbackModule(CallbackBase):
         self._failures: dict[str, _run_report.Failure] = {}
         self._left_out: set[str] = set()
         self._next_step = ""
+        self._further_steps: list[str] = []
         self._finished = threading.Event()
         # The thread shares only the lock of the display with Ansible. Ansible holds that lock when it forks,
         # so no worker inherits it from the thread.
@@ -121,6 +122,7 @@ class CallbackModule(CallbackBase):
         if action == "quorate.kubernetes.summary" and "absent" in _ansible.get_result_values(result):
             self._has_summary = True
             self._left_out = set(_ansible.get_result_values(result)["absent"])
+            self._further_steps = list(_ansible.get_result_values(result)["next"])
         if action != "quorate.kubernetes.host_facts":
             self._next_step = (
                 _run_report.suggest_next_step(action, _ansible.get_result_values(result)) or self._next_step
@@ -135,8 +137,13 @@ class CallbackModule(CallbackBase):
             host = _ansible.get_result_host(result)
             # The failure that counts is the last one, because a rescue section may have handled the earlier ones.
             self._failures.pop(host, None)
+            values = _ansible.get_result_values(result)
             self._failures[host] = _run_report.Failure(
-                host, result.task_name, _run_report.extract_message(_ansible.get_result_values(result))
+                host=host,
+                task=result.task_name,
+                message=_run_report.extract_message(values),
+                has_remedy=_run_report.has_remedy(_ansible.get_result_task(result).action, values),
+                is_unreachable=bool(_run_report.find_failed_item(values).get("unreachable")),
             )
 
     v2_runner_on_unreachable = v2_runner_on_failed
@@ -158,6 +165,7 @@ class CallbackModule(CallbackBase):
             check=bool(_ansible.get_command_line().get("check")),
             finished=not stats.failures and self._left_out.issuperset(stats.dark),
             then=self._next_step,
+            further_steps=[] if stats.failures else self._further_steps,
         )
         self._display.banner("SUMMARY")
         for line in lines:

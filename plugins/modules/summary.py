@@ -64,4 +64,10 @@ lines:
   type: list
   elements: str
   sample: ["The run has made these changes:", "  m1, m2, m3: restart kube-apiserver (changed: flag --event-ttl)"]
+next:
+  description: Internal. What to do next, besides the repair of the hosts in RV(absent).
+  returned: with O(state=printed)
+  type: list
+  elements: str
+  sample: [run the playbook drill to prove that a backup can be restored.]
 """

@@ -25,8 +25,8 @@ STAGES = "stages"
 # Lines about the hosts that were left out, and about a failure.
 SHOWN_HOSTS = 8
 SHOWN_MESSAGE = 20
-# A task that fails only to ask for a confirmation has these words in its message.
-CONFIRMATION = "To confirm, add -e "
+# The role that fails with one of these has written the message.
+ASSERTIONS = ("ansible.builtin.assert", "ansible.builtin.fail")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -51,11 +51,18 @@ class Started:
 
 @dataclasses.dataclass(frozen=True)
 class Failure:
-    """A task that failed on a host, with its message."""
+    """A task that failed on a host, with its message.
+
+    Attributes:
+        has_remedy: whether the message says what to do, such as to confirm the run, or to run another playbook.
+        is_unreachable: whether Ansible could not connect to the host.
+    """
 
     host: str
     task: str
     message: str
+    has_remedy: bool = False
+    is_unreachable: bool = False
 
 
 def number_stages(paths: Sequence[str]) -> list[Stage]:
@@ -125,6 +132,15 @@ def extract_message(result: Mapping[str, Any]) -> str:
     return str(find_failed_item(result).get("msg") or result.get("censored") or "There is no message.")
 
 
+def has_remedy(action: str, result: Mapping[str, Any]) -> bool:
+    """Whether the collection has written the message of a failed task. Then it has any remedy that is known."""
+    failed = find_failed_item(result)
+    if failed.get("unreachable") or "module_stderr" in failed or not failed.get("msg"):
+        return False
+    is_own_module = action.startswith("quorate.kubernetes.") and action != "quorate.kubernetes.builtin"
+    return is_own_module or action in ASSERTIONS
+
+
 def suggest_next_step(action: str, result: Mapping[str, Any]) -> str:
     """Say what to do after a later failure, if this task must not be repeated. Otherwise return an empty string."""
     if action == "quorate.kubernetes.rotation" and result.get("ended"):
@@ -142,27 +158,44 @@ def summarize(
     check: bool,
     finished: bool = False,
     then: str = "",
+    further_steps: Sequence[str] = (),
 ) -> list[str]:
     """Format the report at the end of a run that has failed.
 
     Args:
         done: lines about the changes until then.
-        failures: the last failure of each failed host. The first one is reported in full.
+        failures: the last failure of each failed host. The first one on a reachable host is reported in full.
         seconds: duration of the run.
         check: whether the run was in check mode.
         finished: whether the run has completed its plan on all other hosts.
         then: what to do instead of running the same command again.
+        further_steps: what the playbook has advised in its own summary.
     """
     took = format_duration(seconds)
-    lines = _describe_left_out(failures, took=took) if finished else _describe_failures(failures, took=took)
+    if finished:
+        lines = _describe_left_out(failures, took=took)
+    else:
+        # A run goes on without unreachable hosts, until a check refuses. That check says why, and what to do.
+        failures = sorted(failures, key=lambda failure: failure.is_unreachable)
+        lines = _describe_failures(failures, took=took)
     if done:
         lines.append("Planned changes before the failure:" if check else "Changes before the failure:")
         lines.extend(done)
-    if not finished and not then and CONFIRMATION in failures[0].message:
-        lines.append("Next: review what the run would do. If you agree, repeat the command with the confirmation.")
+    if finished or then or not failures[0].has_remedy:
+        steps = [f"remove the cause, then {then or 'run the same command again'}."]
+    elif done:
+        steps = ["do what the error says. If it names no other command, repeat this one."]
     else:
-        lines.append(f"Next: remove the cause, then {then or 'run the same command again'}.")
-    return lines
+        # The remedy is the last line already.
+        steps = []
+    return lines + format_next_steps([*steps, *further_steps])
+
+
+def format_next_steps(steps: Sequence[str]) -> list[str]:
+    """Format what to do after a run: one step on the line of its heading, or several as a list."""
+    if len(steps) <= 1:
+        return [f"Next: {step}" for step in steps]
+    return ["Next:", *(f"  {step}" for step in steps)]
 
 
 def _describe_left_out(failures: Sequence[Failure], *, took: str) -> list[str]:
@@ -176,6 +209,13 @@ def _describe_left_out(failures: Sequence[Failure], *, took: str) -> list[str]:
 
 def _describe_failures(failures: Sequence[Failure], *, took: str) -> list[str]:
     first, *others = failures
+    lines = []
+    unreachable = [failure for failure in others if failure.is_unreachable]
+    if unreachable and not first.is_unreachable:
+        hosts = show_hosts(failure.host for failure in unreachable)
+        lines.append(f"Unreachable or left out: {hosts} ({to_one_line(unreachable[0].message)})")
+        others = [failure for failure in others if not failure.is_unreachable]
+    lines.append(f"The run failed after {took} on {first.host}, in the task {show(to_one_line(first.task))}:")
     text = [f"  {strip_unprintable(line.expandtabs())}" for line in first.message.strip().splitlines()]
     if len(text) > SHOWN_MESSAGE:
         # The end often says what to do.
@@ -183,7 +223,7 @@ def _describe_failures(failures: Sequence[Failure], *, took: str) -> list[str]:
         text = [*text[:half], f"  ({len(text) - 2 * half} more lines, see above)", *text[-half:]]
     if others:
         text.append(f"It also failed on {show_hosts(failure.host for failure in others)}.")
-    return [f"The run failed after {took} on {first.host}, in the task {show(to_one_line(first.task))}:", *text]
+    return lines + text
 
 
 def format_duration(seconds: float) -> str:

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journa
     TASK,
     Change,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _restarts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _restarts, _run_report
 
 SHOWN_LINES = 40
 SHOWN_HOSTS = 8
@@ -40,6 +40,8 @@ ACTIONS = {
     "canary": "cordon the canary for its smoke test",
     "end_pods": "end all pods",
     "etcd_quorum": "transfer the etcd leadership",
+    "restored_dns": "replace the CoreDNS pods that served outdated records",
+    "restored_nodes": "notify pool nodes of the restore, or delete add-on pods on NotReady nodes",
 }
 """The whole phrase for an action. That of a change which nobody has described is its module."""
 PHRASES = {
@@ -121,12 +123,7 @@ def format_summary(run: Run) -> list[str]:
         lines.append(f"Unreachable or failed: {show_hosts(run.lost, most=SHOWN_ABSENT)}")
     if run.outside:
         lines.append(f"Outside of the limit: {show_hosts(run.outside)}")
-    if len(run.then) == 1:
-        lines.append(f"Next: {run.then[0]}")
-    elif run.then:
-        lines.append("Next:")
-        lines.extend(f"  {line}" for line in run.then)
-    return lines
+    return lines + _run_report.format_next_steps(run.then)
 
 
 def _format_heading(run: Run, *, has_changes: bool) -> str:

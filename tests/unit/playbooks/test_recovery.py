@@ -44,4 +44,6 @@ def test_backup_saves_the_data_of_the_survivor(cluster):
         cluster.change(name, dead=True)
     run = cluster.playbook("backup")
     assert (run.code, "has the data of m3" in run.output) == (4, True), run.output
+    assert "restore_from=members" in run.output.splitlines()[-1]
+    assert "playbook drill" not in run.output
     assert len(list(cluster.inventory.glob("snapshots/*.db"))) == 1

@@ -172,8 +172,39 @@ def test_command_that_has_done_its_work_is_not_repeated_after_a_failure(
     )
 
 
-def test_request_for_a_confirmation_has_no_cause_to_remove() -> None:
-    question = Failure(host="m1", task="Ask", message="Nothing was changed.\nTo confirm, add -e reset_confirmed=true")
-    lines = _run_report.summarize([], [question], seconds=2, check=False)
-    assert NEXT not in lines
-    assert "confirmation" in lines[-1]
+@pytest.mark.parametrize("remedy", ["To confirm, add -e reset_confirmed=true", "Run the playbook upgrade."])
+def test_refusal_ends_with_its_own_remedy(remedy: str) -> None:
+    refusal = Failure(host="m1", task="Check", message=f"Nothing was changed.\n{remedy}", has_remedy=True)
+    assert _run_report.summarize([], [refusal], seconds=2, check=False)[-1].strip() == remedy
+
+
+def test_unreachable_host_does_not_hide_the_refusal_that_it_has_caused() -> None:
+    lost = Failure(host="m3", task="Observe", message="Connection timed out", is_unreachable=True)
+    refusal = Failure(host="m1", task="Check", message="Start m3, or remove it.", has_remedy=True)
+    lines = _run_report.summarize([], [lost, refusal], seconds=2, check=False)
+    assert lost.host in lines[0]
+    assert lost.message in lines[0]
+    assert lines[-1].strip() == refusal.message
+
+
+def test_list_of_changes_is_followed_by_a_step_that_does_not_contradict_the_remedy() -> None:
+    failure = Failure(host="m1", task="Check", message="Run the playbook upgrade.", has_remedy=True)
+    last = _run_report.summarize(["  m1: restart etcd"], [failure], seconds=2, check=False)[-1]
+    assert last.startswith("Next: ")
+    assert last != NEXT
+
+
+@pytest.mark.parametrize(
+    ("action", "result", "expected"),
+    [
+        pytest.param("quorate.kubernetes.preflight", {"msg": "text"}, True, id="module of the collection"),
+        pytest.param("ansible.builtin.assert", {"msg": "text"}, True, id="assertion"),
+        pytest.param("ansible.builtin.package", {"msg": "text"}, False, id="other module"),
+        pytest.param("quorate.kubernetes.builtin", {"msg": "text"}, False, id="wrapper of another module"),
+        pytest.param("quorate.kubernetes.witness", {"results": [{"unreachable": True, "msg": "ssh"}]}, False, id="SSH"),
+        pytest.param("quorate.kubernetes.node", {"msg": "text", "module_stderr": ""}, False, id="module did not run"),
+        pytest.param("quorate.kubernetes.node", {"censored": "no_log"}, False, id="hidden"),
+    ],
+)
+def test_which_messages_have_a_remedy(action: str, result: Mapping[str, Any], expected: bool) -> None:
+    assert _run_report.has_remedy(action, result) is expected
