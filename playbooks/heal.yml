@@ -32,7 +32,7 @@
         name: quorate.kubernetes.heal
         tasks_from: decide
 
-- name: Make spares with the hook new_spare, if there are too few
+- name: Create spares with the hook new_spare, if there are too few
   hosts: "{{ lookup('quorate.kubernetes.plan', 'healing.make_spares') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -117,7 +117,7 @@
         name: quorate.kubernetes.restore
         tasks_from: stop_etcd
 
-- name: Keep the writes that etcd has taken meanwhile
+- name: Keep the writes that etcd has accepted since its data was read
   hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.lock') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -33,7 +33,7 @@
       # One plan for all hosts.
       run_once: true
 
-- name: Fetch what the hosts lack
+- name: Fetch the missing binaries
   hosts: "{{ lookup('quorate.kubernetes.steps', 'fetch', want='hosts') }}"
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -149,7 +149,7 @@ class EtcdInfo:
             self.alarms = cluster.describe_alarms()
             return {"reachable": True, **_client.describe_cluster(cluster)}
         if self._params["required"]:
-            raise _model.EtcdError(failure)
+            raise _model.EtcdError(f"{failure} The playbook status shows what is broken, and how to repair it.")
         result = {"reachable": False, "cause": failure}
         member = self._params["own_member"]
         if member:

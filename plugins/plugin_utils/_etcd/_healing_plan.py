@@ -207,9 +207,10 @@ def merge_views(views: Mapping[str, MemberView]) -> MajorityView:
     failures = "; ".join(f"{name}: {view.cause}" for name, view in sorted(views.items()) if view.entries is None)
     if not answers:
         problem = (
-            f"No etcd member answers through the quorum ({failures}). Without quorum no member is replaced. "
+            "No etcd member answers through the quorum. Without quorum no member is replaced. "
             "Start the hosts that are down, and run site. "
-            "If the data of most members is lost, run the playbook restore with -e restore_from=members."
+            "If the data of most members is lost, run the playbook restore with -e restore_from=members. "
+            f"Causes: {failures}"
         )
         return MajorityView(problem=problem)
 

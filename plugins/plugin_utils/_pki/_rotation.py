@@ -124,7 +124,8 @@ class Rotation:
             return key_planners[stage]()
         if name == ENCRYPTION:
             change_keys = partial(self._change_encryption_keys, stage)
-            return [self._build_step(f"{stage} a key in", _authority.ENCRYPTION_KEYS, change_keys)]
+            descriptions = {ADD: "add a new key to", USE: "switch to the new key in", DROP: "drop the old key from"}
+            return [self._build_step(descriptions[stage], _authority.ENCRYPTION_KEYS, change_keys)]
         if name == POOL_TOKENS:
             return [self._plan_token_key(stage)]
         ca_planners = {ADD: self._plan_add_ca, USE: self._plan_use_ca, DROP: self._plan_drop_ca}

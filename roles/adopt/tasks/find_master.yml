@@ -1,5 +1,5 @@
 ---
-- name: Ask the API servers
+- name: Find the API servers that are ready
   quorate.kubernetes.api_servers_info:
     servers: "{{ cluster_topology.api.servers }}"
     wait: 0

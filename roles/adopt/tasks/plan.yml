@@ -1,5 +1,5 @@
 ---
-- name: Read how far the host is adopted
+- name: Read the adoption state of the host
   quorate.kubernetes.adopted_host:
     host: "{{ __adopt_host }}"
     state: observed

@@ -2,7 +2,7 @@
 # Besides Ansible, _one_pass.py, _stand_in.py and _artifact_settings.py read this file.
 # Before you edit it, see plugins/plugin_utils/_definitions/README.md.
 
-- name: "Binaries that the host lacks: {{ 'install' if artifacts_state == 'present' else 'fetch' }}"
+- name: "Put the missing binaries on the {{ 'host' if artifacts_state == 'present' else 'control node' }}"
   quorate.kubernetes.artifacts:
     packages: >-
       {{ artifacts_extra | quorate.kubernetes.as_mapping

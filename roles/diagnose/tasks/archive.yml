@@ -1,5 +1,5 @@
 ---
-- name: Check the settings, choose the hosts, or write the archive
+- name: Collect the diagnosis
   quorate.kubernetes.diagnosis:
     state: "{{ __diagnose_state }}"
     directory: "{{ diagnose_directory }}"

@@ -5,7 +5,7 @@
     fail_msg: No snapshot was saved. Without a quorum of etcd it is saved only on the control node, so set etcd_snapshot_destination.
     quiet: true
 
-- name: Save the data of the member that has the newest
+- name: Save a snapshot from the member with the newest data
   quorate.kubernetes.etcd_survivors:
     snapshot_directory: "{{ etcd_snapshot_destination }}"
     remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"

@@ -19,7 +19,7 @@
 
 - name: Report the decision
   ansible.builtin.debug:
-    msg: "{{ __heal_decided.decision.action }}: {{ __heal_decided.decision.reason }}"
+    msg: "Decided to {{ __heal_decided.decision.action | replace('nothing', 'do nothing') }}: {{ __heal_decided.decision.reason }}"
   # One decision for all hosts.
   run_once: true
 

@@ -17,7 +17,7 @@
     hook_zone: "{{ cluster_topology.hosts[__heal_machine.member].zone }}"
 
 # If the run is killed before this task, the next one calls the hook with the same key.
-- name: Record that the machine was made
+- name: Record that the machine was created
   quorate.kubernetes.etcd_healing:
     directory: "{{ __heal_directory }}"
     key: "{{ __heal_machine.key }}"

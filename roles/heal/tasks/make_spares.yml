@@ -12,7 +12,7 @@
 - name: Put the decision into the plan again
   ansible.builtin.import_tasks: plan.yml
 
-- name: Make each spare
+- name: Create each spare
   ansible.builtin.include_tasks: make_spare.yml
   loop: "{{ __heal_decided.machines }}"
   loop_control:

@@ -54,3 +54,6 @@
       - >-
         {{ pki_user_written.path }} is valid until {{ pki_user_written.not_after }}. Send it over a safe channel. To withdraw the access, delete the
         role bindings of {{ pki_user }}.
+      - "{{ '' if pki_user_namespace else __pki_no_permissions }}"
+  vars:
+    __pki_no_permissions: This run has granted no permissions. Bind a role to the user or one of their groups, or add -e pki_user_namespace=NAME

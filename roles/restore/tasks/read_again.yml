@@ -6,7 +6,7 @@
     log_directory: "{{ etcd_log_directory | default(omit, true) }}"
   register: __restore_stopped
 
-- name: Take the data again, with these writes
+- name: Save a new snapshot that includes these writes
   ansible.builtin.include_tasks: "{{ item }}"
   loop: [read_member.yml, choose_member.yml]
   vars: {__restore_is_stopped: true}

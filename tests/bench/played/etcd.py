@@ -258,8 +258,7 @@ class Member(Machine):
         return {"changed": bool(plan), "plan": plan, **found}
 
     def etcd_maintenance(self, given):
-        self._reach(given)
-        return {"plan": []}
+        return {"plan": [], "cluster": _client.describe_cluster(self._reach(given).read_cluster())}
 
     def etcd_encryption_info(self, given):
         found = [_encryption.parse_prefix(content) for content in self._reach(given).values.values()]
