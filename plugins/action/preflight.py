@@ -96,7 +96,8 @@ class ActionModule(_base.LocalAction):
             return [], False
 
         # Other runs should not pay for loading this code.
-        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _obstacles, _upgrade_facts
+        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _obstacles
+        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _upgrade_facts
 
         facts = _upgrade_facts.collect(_cluster_topology.get_topology(task_vars), task_vars["hostvars"], survey=survey)
         report, obstacles = _obstacles.build_report(facts, accepted=accepted, shows_all=self.is_verbose)

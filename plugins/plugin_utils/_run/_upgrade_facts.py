@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: collects the input of _obstacles from the results of earlier tasks."""
+"""Private to quorate.kubernetes: collects the input of _preflight._obstacles from the results of earlier tasks."""
 
 from __future__ import annotations
 
