@@ -25,6 +25,13 @@
         name: quorate.kubernetes.pki
         tasks_from: served_certificates
 
+    - name: Report hosts that have no certificates
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.pki
+        tasks_from: report_missing
+      # One report for all hosts.
+      run_once: true
+
     - name: Renew the kubeconfig of the administrator
       ansible.builtin.import_role:
         name: quorate.kubernetes.pki
