@@ -238,7 +238,7 @@ def test_hosts_reboot(run, probe, client, hosts, eventsctl, group, names, throug
     assert (start_times(hosts["m2"])["etcd-events"] != events_started) == ("m2" in names)
     assert member_roles(eventsctl, "m2") == all_voters(MASTERS)
     assert [name for name in MASTERS if hosts[name].file("/run/quorate-lock").exists] == []
-    assert "changed reboot on " in run("history", "-e", "cluster_history_length=1").output
+    assert "rebooted the system on " in run("history", "-e", "cluster_history_length=1").output
     wait_for_nodes(client)
 
 

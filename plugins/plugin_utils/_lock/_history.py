@@ -31,6 +31,40 @@ _FIELDS = {
 }
 """Hosts keep their records, so a later version may only add fields."""
 
+_PHRASES = {
+    "addon_records": "changed add-ons",
+    "addons": "changed add-ons",
+    "adopted_host": "moved components from or to kubeadm",
+    "adopted_objects": "changed Kubernetes objects",
+    "artifacts": "changed binaries or images",
+    "bundled_packages": "changed packages",
+    "command": "ran a command",
+    "copy": "changed files",
+    "encrypted_objects": "encrypted stored objects",
+    "etcd_access": "changed etcd users or roles",
+    "etcd_data": "copied the etcd data",
+    "etcd_drill": "tested an etcd snapshot",
+    "etcd_fence": "fenced former etcd members",
+    "etcd_maintenance": "maintained the etcd database",
+    "etcd_member": "changed the etcd membership",
+    "etcd_quorum": "transferred the etcd leadership",
+    "etcd_snapshot": "saved or restored an etcd snapshot",
+    "expelled_nodes": "deleted compromised Nodes",
+    "file": "changed files",
+    "helm_release": "changed Helm releases",
+    "host_reset": "removed the installation",
+    "lineinfile": "changed files",
+    "manifests": "changed Kubernetes objects",
+    "node": "changed Node objects",
+    "package": "changed packages",
+    "reboot": "rebooted the system",
+    "restored_dns": "replaced CoreDNS pods",
+    "restored_objects": "restored Kubernetes objects",
+    "systemd_service": "changed systemd services",
+    "timer": "changed systemd timers",
+}
+"""What a module has done, if its name does not say what it changes."""
+
 
 class RunRecorder:
     """Collects from the journal what a run has done to its hosts so far.
@@ -121,13 +155,21 @@ def format_report(records: Sequence[Mapping[str, Any]]) -> list[str]:
     return lines or ["No run that has changed the cluster is recorded."]
 
 
+def _format_changes(hosts_by_module: Mapping[str, Sequence[str]]) -> Iterator[str]:
+    hosts_by_phrase: dict[str, list[str]] = {}
+    for module, hosts in hosts_by_module.items():
+        phrase = _PHRASES.get(module) or f"changed {to_one_line(module).replace('_', ' ')}"
+        hosts_by_phrase.setdefault(phrase, []).extend(hosts)
+    for phrase, hosts in hosts_by_phrase.items():
+        yield f"  {phrase} on {show_hosts(_deduplicate(hosts))}"
+
+
 def _format_record(record: Mapping[str, Any]) -> Iterator[str]:
     text = {name: to_one_line(record[name]) for name in _TEXT_FIELDS}
     limit = f" --limit {text['limit']}" if text["limit"] else ""
     commit = f", commit {text['commit']}" if text["commit"] else ""
     yield f"{text['since']} {text['playbook']}{limit}, by {text['user']} on {text['machine']}{commit}"
-    for module, hosts in record["changes"].items():
-        yield f"  changed {to_one_line(module)} on {show_hosts(hosts)}"
+    yield from _format_changes(record["changes"])
     for restart in record["restarts"]:
         component = to_one_line(restart["component"])
         yield f"  restarted {component} on {show_hosts(restart['hosts'])} ({to_one_line(restart['reason'])})"
@@ -137,5 +179,5 @@ def _format_record(record: Mapping[str, Any]) -> Iterator[str]:
     elif record["state"] == RUNNING:
         yield f"  has not finished: it still runs, or its control node was lost after {text['until']}"
     else:
-        failure = f"; the last failure was {text['failure']}" if text["failure"] else ""
+        failure = f"; the last failure was in the module {text['failure']}" if text["failure"] else ""
         yield f"  failed or was interrupted at {text['until']}{failure}"

@@ -35,6 +35,8 @@ NOUNS = {"authority": "CA", "folder": "directory"}
 """The words for kinds that have another name in the journal."""
 PLURALS = {"directory": "directories"}
 INTERRUPTIONS = ("restart", "stop", "drain", "end_pods", "rebuild")
+BOOKKEEPING_TASKS = ("Record on the host that it has to reboot", "Delete the record of the reboot")
+"""They are shown only for a host that has no other change."""
 
 ACTIONS = {
     "canary": "cordon the canary for its smoke test",
@@ -176,12 +178,15 @@ def _select_shown_changes(run: Run) -> Iterator[Change]:
     started = {change.key for change in run.changes if change.kind == "component" and change.action == "start"}
     built_hosts = {host for host, _kind, _name in started if host in run.new}
     system_changes = {change.key for change in run.changes if change.kind == "system"}
+    changed_hosts = {change.host for change in run.changes if change.name not in BOOKKEEPING_TASKS}
     for change in run.changes:
         if change.host in absent_hosts:
             continue
         if change.host in built_hosts and change.kind != "component":
             continue
         if change.kind == TASK and system_changes.intersection(change.serves):
+            continue
+        if change.name in BOOKKEEPING_TASKS and change.host in changed_hosts:
             continue
         if change.key in started and change.action == "update":
             continue

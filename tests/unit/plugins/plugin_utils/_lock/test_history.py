@@ -50,7 +50,7 @@ def test_run_without_changes_has_no_record(notes):
         (
             [note("m2", "node", has_failed=True)],
             {},
-            ["  failed or was interrupted at 09:20; the last failure was node on m2"],
+            ["  failed or was interrupted at 09:20; the last failure was in the module node on m2"],
         ),
         ([], {"over": False}, ["  has not finished: it still runs, or its control node was lost after 09:20"]),
         (
@@ -80,3 +80,9 @@ def test_records_of_a_host_are_not_trusted():
     )
     assert _history.format_report(found)[0] == "09:15 site, by a b on laptop, commit 0123abc"
     assert len(found) == 1
+
+
+def test_modules_with_the_same_effect_share_a_line_and_unknown_ones_are_listed():
+    changes = {"lineinfile": ["m1"], "file": ["m1", "m2"], "later_thing": ["m3"]}
+    lines = _history.format_report([{**record(RESTART), "changes": changes}])
+    assert lines[1:3] == ["  changed files on m1, m2", "  changed later thing on m3"]

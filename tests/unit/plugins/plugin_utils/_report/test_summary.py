@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
+import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import (
     CLUSTER,
@@ -116,3 +119,11 @@ def test_length_does_not_depend_on_the_hosts():
     assert len(lines) < 50
     assert max(map(len, lines)) < 200
     assert lines[3].endswith("more: restart kubelet (various reasons)")
+
+
+@pytest.mark.parametrize("file", ["record.yml", "finish.yml"])
+def test_record_of_a_reboot_is_shown_only_if_nothing_else_has_changed(file):
+    path = Path(__file__).resolve().parents[5] / "roles/reboot/tasks" / file
+    name = yaml.safe_load(path.read_text())[-1]["name"]
+    changes = [task("w1", name), task("w1", "Reboot the host"), task("w2", name)]
+    assert _summary.format_changes(_summary.Run(changes)) == ["  w1: reboot the host", f"  w2: {name.lower()}"]
