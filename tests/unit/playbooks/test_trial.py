@@ -80,6 +80,15 @@ def test_killed_rollback_is_repeated_and_changes_only_the_control_plane(cluster,
     assert other_units(cluster) == units
 
 
+def test_restore_starts_the_old_binaries_if_the_record_is_marked_as_rolled_back(cluster, tmp_path):
+    cluster = cluster.copy(tmp_path / "restored")
+    del cluster.variables["etcd_snapshot_destination"]
+    record = cluster.inventory / RECORD
+    record.write_text(record.read_text().replace(f"kubernetes_trial {NEW}", f"kubernetes_trial {NEW}+rolled-back"))
+    cluster.playbook("restore", "--extra-vars=restore_from=members restore_confirmed=kubernetes").ok()
+    assert control_planes(cluster) == {(OLD, "")}
+
+
 def test_killed_completion_can_only_be_repeated(cluster):
     record = (cluster.inventory / RECORD).read_text()
     del cluster.variables["cluster_version"]
