@@ -116,10 +116,19 @@ class Checker:
                 for name in named
                 if name not in names.variables() and not name.startswith("ansible_")
             )
-        if extra := parsed["extra_vars"]:
-            # This playbook accepts an even number of etcd members, because it first puts the hosts that leave into a group.
-            extra = [*extra, "cluster_allow_even_etcd=true"] if "quorate.kubernetes.remove" in parsed["args"] else extra
-            yield from self._ask("inventory", self._files(block), sources=[HOSTS], extra_vars=extra)["problems"]
+        if parsed["extra_vars"]:
+            yield from self._inventory(block, parsed)
+
+    def _inventory(self, block: Block, command: dict[str, Any]) -> list[str]:
+        """Check the inventory as this parsed command of ansible-playbook does."""
+        playbooks = command.get("args", [])
+        extra = command.get("extra_vars", [])
+        if "quorate.kubernetes.remove" in playbooks:
+            # It accepts an even number of etcd members, because it first puts the hosts that leave into a group.
+            extra = [*extra, "cluster_allow_even_etcd=true"]
+        upgrades = "quorate.kubernetes.upgrade" in playbooks
+        answer = self._ask("inventory", self._files(block), sources=[HOSTS], extra_vars=extra, upgrades=upgrades)
+        return answer["problems"]
 
     def _yaml(self, block: Block) -> Iterator[str]:
         try:
@@ -130,16 +139,17 @@ class Checker:
         kind = _kind(block)
         if kind is None:
             yield f"the first line must be a comment with a path that KINDS in tests/manual/examples.py knows, not {block.path}"
-        elif kind in ("inventory", "extra variables"):
-            extra = self._extra_vars_of_next_run(block) if kind == "inventory" else [f"@{block.path}"]
-            yield from self._ask("inventory", self._files(block), sources=[HOSTS], extra_vars=extra)["problems"]
+        elif kind == "inventory":
+            yield from self._inventory(block, self._parse_next_run(block))
+        elif kind == "extra variables":
+            yield from self._inventory(block, {"extra_vars": [f"@{block.path}"]})
         elif kind != "foreign":
             yield from self._ask(kind, self._files(block), path=block.path)["problems"]
 
-    def _extra_vars_of_next_run(self, block: Block) -> list[str]:
+    def _parse_next_run(self, block: Block) -> dict[str, Any]:
         scripts = [other.text for other in _related(block) if other.line > block.line and other.language == "sh"]
         runs = [words for script in scripts for words in shell.commands(script) if words[0] == "ansible-playbook"]
-        return self._ask("options", words=runs[0]).get("extra_vars", []) if runs else []
+        return self._ask("options", words=runs[0]) if runs else {}
 
     def _files(self, block: Block) -> Path:
         """A new directory with the files that a reader has at this block, after following the tutorial."""
