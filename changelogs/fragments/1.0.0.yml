@@ -13,7 +13,6 @@ release_summary: |
   The commands are in docs/update.md#from-a-version-before-100.
 major_changes:
   - Build - ``site`` builds a cluster with containerd, CRI-O or Docker, and with flannel or your own CNI. Dual stack and a virtual API address are optional.
-  - Upgrade - with ``upgrade_trial``, the control plane runs the next minor version on trial, and can be rolled back. See docs/upgrade-trial.md.
   - Network - a new cluster uses nftables and enforces NetworkPolicies if its kernels support that. A mirror needs the package ``kube_network_policies``.
   - Applications - local volumes, LoadBalancer addresses, Gateway API and Ingress are built in. The inventory can name your own add-ons and Helm charts.
   - Hosts - playbooks add, reboot, remove, expel and reset hosts, and replace dead etcd members.
@@ -22,6 +21,8 @@ major_changes:
   - Upgrades - a cluster keeps its versions until you run ``upgrade``. ``pin`` adds the checksums of a new version.
   - Upgrades - before a host changes, ``upgrade`` reports the settings, APIs, Helm releases, clients and pods that would break or block it.
     ``upgrade_accept`` accepts a finding. See docs/upgrade-preview.md.
+  - Upgrades - with ``upgrade_trial``, the control plane runs the next minor version on trial, and can be rolled back. See docs/upgrade-trial.md.
+  - Upgrades - with ``upgrade_canary``, the first worker has to pass the smoke test before the others change. See docs/upgrade-canary.md.
   - Certificates - playbooks renew certificates, and rotate CAs and keys. ``rotate_passphrases`` and ``rotate_all`` lock out whoever had ``pki``.
   - Backups - ``backup`` saves etcd and the keys, also to a bucket. ``drill`` tests a backup, and ``restore`` restores it. New clusters save daily snapshots.
   - Recovery - without a quorum, ``restore`` with ``restore_from=members`` rebuilds etcd from the member with the newest data, and ``backup`` saves that data.
