@@ -71,4 +71,4 @@
   vars:
     __cluster_hooks: [after_run]
     __unlock_next:
-      - kubeadm runs the cluster. The directory pki has copies of its CA keys, so keep it secret or delete it.
+      - manage the cluster with kubeadm again. The directory pki has copies of its CA keys, so keep it secret or delete it.

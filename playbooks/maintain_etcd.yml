@@ -86,3 +86,6 @@
 
 - name: Release the run lock
   import_playbook: stages/unlock.yml
+  vars:
+    __etcd_rejoin_step: run the playbook site, so that {{ etcd_corrupt_member | default('') }} joins etcd again. Until then, etcd has one member less.
+    __unlock_next: ["{{ __etcd_rejoin_step if etcd_corrupt_member | default('') and not lookup('quorate.kubernetes.plan', 'rejoin.hosts') else '' }}"]

@@ -50,7 +50,7 @@ class NotReadyError(Exception):
     rolled_back: bool
 
     def __str__(self) -> str:
-        ending = "It runs again with its former inputs. " if self.rolled_back else ""
+        ending = "It was rolled back, and it runs again. " if self.rolled_back else ""
         journal = f" Its journal says:\n{self.journal}" if self.journal else " Its journal is empty."
         return f"{self.component} did not become ready: {self.cause}. {ending}Fix the cause and run again.{journal}"
 

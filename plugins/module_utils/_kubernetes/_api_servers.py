@@ -25,8 +25,7 @@ def find_stop_problem(causes: Mapping[str, str]) -> str:
     return (
         f"{len(down)} of the {len(causes)} other API servers {'is' if len(down) == 1 else 'are'} not ready ({listed}), "
         f"so only {ready} would be left while this one is changed. "
-        "At most one is ever taken down: bring the others back, "
-        "or take them out of the inventory, and run again."
+        "Repair the others first, and run again. The playbook status shows what is broken."
     )
 
 

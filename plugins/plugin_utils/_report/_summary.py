@@ -146,9 +146,12 @@ def _collect_restarts(changes: Iterable[Change]) -> list[_restarts.Restart]:
 
 def format_changes(run: Run) -> list[str]:
     """Return the lines about the changes. Things that get the same operation on the same hosts share a line."""
+    # The hosts of kubeadm have no component of the collection, but are not new to the cluster.
+    running_hosts = {change.host for change in run.changes if change.action in ("adopt", "restart")}
+    new_hosts = set(run.new) - running_hosts
     hosts_by_item: _HostsByItem = {}
     for change in _select_shown_changes(run):
-        for item in _split_into_items(change, is_new=change.host in run.new):
+        for item in _split_into_items(change, is_new=change.host in new_hosts):
             hosts_by_item.setdefault(item, set()).add(change.host)
 
     names_by_line: dict[tuple[_Operation, frozenset[str]], list[str]] = {}

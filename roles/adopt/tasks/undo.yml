@@ -48,6 +48,8 @@
 
 - name: Stop the run
   ansible.builtin.fail:
-    msg: >-
-      Moving {{ __adopt_this.name }} of {{ inventory_hostname }} has failed, see the error above. It runs again as it did before.
+    msg: |-
+      The {{ 'adoption' if __adopt_owner == 'collection' else 'rollback' }} of {{ __adopt_this.name }} has failed on {{ inventory_hostname }}:
+      {{ ansible_failed_result.msg | default('See the error above.') }}
+      This step was undone, and {{ __adopt_this.name }} runs again as it did before.
       Fix the cause, and run the playbook adopt or adopt_rollback.

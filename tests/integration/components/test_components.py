@@ -237,7 +237,7 @@ def test_invalid_configuration_is_rolled_back(host: Host, server: Server) -> Non
     assert failed["failure"]["component"] == server.name
     assert "The configuration makes no sense" in failed["failure"]["journal"]
     assert "The configuration makes no sense" in failed["msg"]
-    assert "runs again with its former inputs" in failed["msg"]
+    assert "was rolled back, and it runs again" in failed["msg"]
     assert [again["changed"], again["plan"]] == [False, []]
     assert server.loaded_files() == ["first", "more", "hush", "old"]
     assert host.ssh(f"stat --format %a {server.path('config')} {server.path('extra')}").split() == ["640", "600"]

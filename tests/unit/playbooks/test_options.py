@@ -63,6 +63,13 @@ def test_tags_that_leave_out_the_work_are_refused(arguments, run):
     assert "Nothing was changed, because --tags or --skip-tags" in output
 
 
+@pytest.mark.long
+def test_heal_by_event_fails_if_heal_fails(run, tmp_path):
+    code, output = run("quorate.kubernetes.heal_by_event", "-e", f"heal_inventory={tmp_path}/absent.yml", plays=[SITE])
+    assert code == 2, output
+    assert "this inventory does not exist" in output
+
+
 def test_import_with_a_tag_can_be_left_out_and_chosen(run):
     plays = [OWN_PLAY, {**SITE, "tags": ["cluster"]}]
     code, output = run("own.yml", "--tags", "mine", plays=plays)

@@ -49,6 +49,12 @@ def task(host, name, **more):
             id="a new host is one line",
         ),
         pytest.param(
+            [component("w1", "kubelet", "restart"), component("w1", "flanneld", "start")],
+            {"new": {"w1"}},
+            ["w1: restart kubelet", "w1: start flanneld"],
+            id="an adopted host is not new",
+        ),
+        pytest.param(
             [task("w1", "Reset the host")],
             {"new": {"w1"}},
             ["w1: reset the host"],
