@@ -424,7 +424,9 @@ class ActionModule(_base.LocalAction):
             inventory_directory=state.inventory_directory,
             remote=state.remote,
             pool_kinds=pool_kinds,
-            trial_refusals=_trial_checks.find_refusals(inventory, read_template=templates.source),
+            trial_refusals=_trial_checks.find_refusals(
+                inventory, read_template=templates.source, restores=state.playbook.replaces_etcd
+            ),
         )
         _run_plan.save(_decide.begin_plan(topology, state.groups, state.playbook))
         return {"topology": topology, "converted": _list_variables_to_convert(state)}

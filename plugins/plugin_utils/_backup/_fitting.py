@@ -32,6 +32,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
     _snapshot,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool, Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._trial import OUTDATED_RECORD
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 
@@ -134,7 +135,7 @@ class SnapshotFitter:
         self._check_networks(plan)
         self._check_values(plan, search)
         notes = self._check_checkout_age(plan, search)
-        notes += self._warn_of_newer_version(plan)
+        notes += self._check_version(plan)
 
         notes.extend(_restore_report.describe_changes(plan, search))
         if self.has_own_encryption and required_keys:
@@ -164,13 +165,21 @@ class SnapshotFitter:
         if problem:
             raise _snapshot.SnapshotError(problem)
 
-    def _warn_of_newer_version(self, plan: _restore_plan.RestorePlan) -> list[str]:
-        """Print the warning, because a drill shows no notes. Return it as a note for the confirmation of a restore."""
+    def _check_version(self, plan: _restore_plan.RestorePlan) -> list[str]:
+        """Refuse a snapshot of a newer Kubernetes if it contradicts the record of a trial. Otherwise return a note."""
         if not plan.kubelet_versions:
             return []
         warning = _restore_report.describe_newer_version(plan, kubernetes=self.topology["versions"]["kubernetes"])
         if not warning:
             return []
+        trial = self.topology.get("trial")
+        if trial and trial["emulated"]:
+            raise _snapshot.SnapshotError(f"{warning} The recorded trial has upgraded no kubelet. {OUTDATED_RECORD}")
+        warning += (
+            " Choose a snapshot from before the upgrade, or raise cluster_version."
+            " If you have undone that upgrade, make a new backup."
+        )
+        # A drill shows no notes.
         self.display.warning(warning)
         return [warning]
 

@@ -54,7 +54,7 @@ def describe_changes(plan: _restore_plan.RestorePlan, search: _keys.KeySearch) -
 def describe_newer_version(plan: _restore_plan.RestorePlan, *, kubernetes: str) -> str:
     """Warn of a snapshot from a later minor version. Return an empty string if no Node shows one.
 
-    A kubelet is never newer than the API servers. But each node reports its own version, so this refuses nothing.
+    A kubelet is never newer than the API servers. But each node reports its own version, so this is no proof.
     """
     wanted = _version.parse(kubernetes)
     newer = {
@@ -67,8 +67,7 @@ def describe_newer_version(plan: _restore_plan.RestorePlan, *, kubernetes: str) 
     return (
         f"The snapshot is from a NEWER KUBERNETES: it has kubelet {max(newer.values()).minor_version} on "
         f"{show_hosts(newer)}, but a restore would start {kubernetes}. Older API servers drop the fields that they do "
-        "not know, and may fail to read objects. Choose a snapshot from before the upgrade, or raise cluster_version. "
-        "If you have undone that upgrade, make a new backup."
+        "not know, and may fail to read objects."
     )
 
 

@@ -14,6 +14,7 @@ from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import (
+    FILE,
     KUBERNETES,
     TRIAL,
     parse_minor,
@@ -31,6 +32,12 @@ COMPLETE = "complete"
 RUNNING = "running"
 ROLLED_BACK = "rolled-back"
 COMPLETED = "completed"
+
+OUTDATED_RECORD = (
+    f"If a run has begun to complete the upgrade, {FILE} is outdated, and the data needs the new version. "
+    "Get the newest copy of that file, or correct it: see docs/upgrade-trial.md#restore-with-an-outdated-record."
+)
+"""Advice for a restore. If all masters are lost, the cluster may have no copy that corrects the record."""
 
 
 @dataclasses.dataclass(frozen=True)

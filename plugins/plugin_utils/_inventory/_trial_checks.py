@@ -17,7 +17,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial, _version_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._trial import VARIABLE
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import KUBERNETES, parse_minor
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import (
+    FILE,
+    KUBERNETES,
+    parse_minor,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _schema
 
 EMULATION_FLAGS = (
@@ -48,12 +52,12 @@ def check_variable(inventory: Inventory, *, upgrades: bool, extra: Collection[st
         yield Problem(place="all hosts", what=what, remedy="Leave it out, or run upgrade")
 
 
-def find_refusals(inventory: Inventory, *, read_template: Callable[[str], str]) -> list[str]:
+def find_refusals(inventory: Inventory, *, read_template: Callable[[str], str], restores: bool = False) -> list[str]:
     """Return why the run must not change the cluster.
 
     The preflight reports them. At the first check of the inventory, the record may still be outdated.
     """
-    if reason := _check_request(inventory) or _check_cluster_version(inventory):
+    if reason := _check_request(inventory) or _check_cluster_version(inventory, restores=restores):
         return [reason]
     refusals: list[str] = []
     if inventory.trial.keeps_nodes:
@@ -105,7 +109,7 @@ def _check_beginning(inventory: Inventory) -> str:
     return ""
 
 
-def _check_cluster_version(inventory: Inventory) -> str:
+def _check_cluster_version(inventory: Inventory, *, restores: bool) -> str:
     """The inventory has the old minor version during a trial, and the new one to complete it."""
     trial = inventory.trial
     if not trial.request and not trial.version:
@@ -118,6 +122,12 @@ def _check_cluster_version(inventory: Inventory) -> str:
         return f"cluster_version is {wanted}. To complete the upgrade, set it to {trial.recorded_version}."
     if parse_minor(wanted) == parse_minor(current):
         return ""
+    if restores:
+        return (
+            f"cluster_version is {wanted}, but {FILE} has {current} with a trial of {trial.version}. "
+            f"{_trial.OUTDATED_RECORD} Use {current} only if the data is from before any run with "
+            f"{VARIABLE}={_trial.COMPLETE}."
+        )
     refusal = (
         f"cluster_version is {wanted}, but the cluster keeps {current} until a trial is completed. Set it to {current}"
     )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
@@ -91,6 +92,7 @@ def test_restore_starts_the_old_binaries_if_the_record_is_marked_as_rolled_back(
 
 def test_killed_completion_can_only_be_repeated(cluster):
     record = (cluster.inventory / RECORD).read_text()
+    (cluster.folder / "record-of-the-trial").write_text(record)
     del cluster.variables["cluster_version"]
     assert upgrade(cluster, "complete", kill_after=("m2", 2)).code < 0
     assert control_planes(cluster) == {ON_TRIAL, (NEW, "")}
@@ -100,3 +102,22 @@ def test_killed_completion_can_only_be_repeated(cluster):
     upgrade(cluster, "complete").ok()
     assert control_planes(cluster) == {(NEW, "")}
     assert cluster.host("m2").version("kubelet") == NEW
+
+
+def test_lost_masters_get_the_new_version_once_the_record_of_the_trial_is_corrected(cluster):
+    del cluster.variables["etcd_snapshot_destination"]
+    cluster.variables["cluster_version"] = NEW
+    cluster.playbook("backup").ok()
+    for name in cluster.groups["masters"]:
+        cluster.host(name).empty()
+    outdated = (cluster.folder / "record-of-the-trial").read_text()
+    (cluster.inventory / RECORD).write_text(outdated)
+    options = "--extra-vars=restore_snapshot=latest restore_confirmed=kubernetes"
+    run = cluster.playbook("restore", options)
+    assert (run.code, run.changed, "#restore-with-an-outdated-record" in run.output) == (2, [], True)
+
+    corrected = outdated.replace(f"kubernetes {OLD}", f"kubernetes {NEW}")
+    (cluster.inventory / RECORD).write_text(re.sub(r"(?m)^(etcd|coredns|crio) .*\n", "", corrected))
+    cluster.playbook("restore", options).ok()
+    assert control_planes(cluster) == {(NEW, "")}
+    assert cluster.host("m1").version("etcd") == _component_table.versions(MINORS[1])["etcd"]

@@ -39,6 +39,7 @@ class ControlNode:
     directory: Path
     store: _authority.AuthorityStore
     display: mock.Mock = dataclasses.field(default_factory=mock.Mock)
+    emulated: str = ""
 
     @property
     def key(self):
@@ -69,6 +70,7 @@ class ControlNode:
             "directory": str(self.directory),
             "remote": {},
             "versions": {"kubernetes": "1.36.4"},
+            "trial": {"emulated": self.emulated},
             "network": {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]},
             "pools": {"web": {"token_version": 1}},
         }
@@ -133,6 +135,19 @@ def test_snapshot_of_a_newer_minor_version_gets_a_warning(node, kubelet, warns):
     values, notes = node.restore()
     assert values == stored
     assert ("m1" in notes, node.display.warning.called) == (warns, warns)
+
+
+def test_record_of_a_trial_refuses_a_snapshot_of_the_completed_upgrade(node):
+    node.emulated = "1.36"
+    node.back_up({"/registry/minions/m1": snapshots.node_with_version(b"v1.37.0")})
+    assert "cluster_versions.txt" in node.get_refusal()
+
+
+def test_record_of_a_trial_accepts_a_snapshot_of_the_trial(node):
+    node.emulated = "1.36"
+    stored = {"/registry/minions/m1": snapshots.node_with_version(b"v1.36.4")}
+    node.back_up(stored)
+    assert node.restore()[0] == stored
 
 
 @pytest.mark.parametrize(
