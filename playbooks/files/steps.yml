@@ -124,6 +124,8 @@ control_plane:
   # Their leadership moves once, to a controller that was restarted before.
   - {name: Restart the leading controllers, run: masters/roll_leading_controllers, each: order.restart_leading_controllers.hosts}
   - {name: Apply the access rules, run: addons/access, once: cluster.masters, compares: true}
+  # Not earlier, because it needs the API, and must not prevent its repair.
+  - {name: Look for a canary before nodes restart, run: upgrade/check_restarts, once: order.restart_nodes.hosts, needs: survey.maybe_canaries}
 
 start_nodes:
   - {name: Check the versions of the other API servers, run: workers/preflight, hosts: changes.change_nodes, needs: survey.absent_masters}
@@ -176,6 +178,7 @@ finish:
     compares: true
   # Any add-on may be the CNI, even if the inventory does not say so.
   - {name: Wait for the CNI of the inventory, run: addons/await_network, once: survey.nodes, needs: cluster.own_network_nodes}
+  - {name: Look for a canary that stays cordoned, run: upgrade/check_canaries, once: survey.cut_off_workers, needs: changes.verify}
 
 after_changes:
   - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}

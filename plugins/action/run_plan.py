@@ -73,13 +73,14 @@ class Planner:
         nodes = {name: observations[name] for name in survey.nodes} if playbook.renews_pods else {}
         renewing = _host_plans.select_nodes_to_renew(self._hostvars, nodes, drain=playbook.drains)
         rebuilding = self._read_nodes_to_rebuild(playbook, observations)
-        canaries = _host_plans.find_canaries(self._topology, observations) if playbook.tests_canaries else []
-        changing = {*renewing, *rebuilding, *canaries}
+        if playbook.tests_canaries:
+            limit = self._task_vars["ansible_play_hosts_all"]
+            survey = _host_plans.add_canaries(survey, self._topology, observations, limit=limit)
+        changing = {*renewing, *rebuilding, *survey.canaries}
         survey = dataclasses.replace(
             survey,
             renew_pods=renewing,
             rebuild_runtime=rebuilding,
-            canaries=canaries,
             maybe_unchanged=[name for name in survey.maybe_unchanged if name not in changing],
             number=plan.survey.number + 1,
             absent=sorted(_run_plan.get_lost_hosts(self._task_vars).intersection(plan.cluster.hosts)),

@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run._model import Survey
 
 # The names under which the tasks register their results.
 ETCD = "etcd_plan"
@@ -147,10 +148,16 @@ def with_drains(
     return updated
 
 
-def find_canaries(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
-    """Return the workers that an earlier run has made canaries, and that have not passed the smoke test."""
-    workers = set(topology["nodes"]).difference(topology["masters"]).intersection(observations)
-    return [name for name in sorted(workers) if is_canary(observations[name].get("node") or {})]
+def add_canaries(
+    survey: Survey, topology: Topology, observations: Mapping[str, Observation], *, limit: Collection[str]
+) -> Survey:
+    """Add the canaries that an earlier run has left, and the workers of which only the API can tell that."""
+    workers = sorted(set(topology["nodes"]).difference(topology["masters"]).intersection(limit))
+    nodes = {name: observation.get("node") for name, observation in observations.items()}
+    canaries = [name for name in workers if is_canary(nodes.get(name) or {})]
+    unknown = [name for name in workers if not nodes.get(name)]
+    cut_off = [name for name in unknown if name in observations and "kubelet" in observations[name]["components"]]
+    return dataclasses.replace(survey, canaries=canaries, maybe_canaries=canaries + unknown, cut_off_workers=cut_off)
 
 
 def choose_canary(topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan]) -> list[str]:

@@ -21,9 +21,23 @@
     wait_timeout: 10
   when: __pools_plan.properties | length > 0
 
+- name: Look for a canary among the workers of the inventory
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.upgrade
+    tasks_from: check_canaries
+  when:
+    - lookup('quorate.kubernetes.plan', 'survey').maybe_canaries | length > 0
+    - (__pools_plan.batches + __pools_plan.not_ready) | length > 0
+
+- name: Update each canary
+  ansible.builtin.include_tasks: update_canary.yml
+  loop: "{{ __pools_plan.batches | select('subset', __pools_plan.canaries) | list }}"
+  loop_control:
+    loop_var: __pools_batch
+
 - name: Update each batch
   ansible.builtin.include_tasks: update_batch.yml
-  loop: "{{ __pools_plan.batches }}"
+  loop: "{{ __pools_plan.batches | reject('subset', __pools_plan.canaries) | list }}"
   loop_control:
     loop_var: __pools_batch
 

@@ -32,3 +32,6 @@ upgrade_plan_file: ""
 # PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 upgrade_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 upgrade_pki_passphrase: "{{ pki_passphrase | default('') }}"
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__upgrade_repairs_canary: false  # whether no other node restarts

@@ -73,7 +73,7 @@ class Host(Server):
             **{section: state[section] for section in ("artifacts", "certificates", "files")},
             "components": self._observe_components(),
             "node": self.nodes([self.name]).get(self.name)
-            if "kubelet" in state["components"] and self._ready_server()
+            if "kubelet" in state["components"] and self._ready_server() and not state.get("cannot_read_node")
             else None,
             "platform": {
                 "architecture": "amd64",

@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from tests.bench.played.cluster import MINORS, Cluster
 
 pytestmark = pytest.mark.long
@@ -51,6 +52,27 @@ def test_failed_canary_stops_the_upgrade_although_failures_are_allowed(cluster):
     assert read_node(cluster, OTHER) == (OLD["kubernetes"], "schedulable")
 
 
+def test_unreachable_canary_stops_the_next_run_unless_the_limit_leaves_it_out(cluster, tmp_path):
+    cluster = cluster.copy(tmp_path / "dead")
+    cluster.change(CANARY, dead=True)
+    run = cluster.playbook("upgrade")
+    assert run.code != 0
+    assert f"the canary {CANARY}" in run.output, run.output[-3000:]
+    assert read_node(cluster, OTHER) == (OLD["kubernetes"], "schedulable")
+    cluster.playbook("upgrade", f"--limit=all:!{CANARY}").ok()
+    assert read_node(cluster, OTHER) == (NEW["kubernetes"], "schedulable")
+
+
+def test_canary_that_cannot_read_its_node_stops_the_next_run_but_can_be_repaired(cluster, tmp_path):
+    cluster = cluster.copy(tmp_path / "cut-off")
+    cluster.change(CANARY, cannot_read_node=True)
+    cluster.groups["workers"][CANARY] |= {"upgrade_canary": False, "workers_kubelet_config": {"maxPods": 50}}
+    for limit, steps in (("all", []), (CANARY, [("drain", CANARY)])):
+        run = cluster.playbook("upgrade", f"--limit={limit}")
+        assert (run.code, list_tests_and_drains(run)) == (2, steps), run.output[-3000:]
+        assert f"the canary {CANARY}" in run.output, run.output[-3000:]
+
+
 def test_next_run_plans_the_test_unasked_and_goes_on_after_it(cluster, tmp_path):
     del cluster.groups["workers"][CANARY]["upgrade_canary"]
     plan = tmp_path / "plan.json"
@@ -73,3 +95,50 @@ def test_reset_and_restore_bring_the_old_versions_back(cluster):
     assert {read_node(cluster, name) for name in ("m1", CANARY, OTHER)} == {(OLD["kubernetes"], "schedulable")}
     record = (cluster.inventory / "cluster_versions.txt").read_text().splitlines()
     assert {f"{package} {OLD[package]}" for package in ("kubernetes", "etcd", "coredns")} <= set(record)
+
+
+def add_pool_node(cluster, name, *, address):
+    """A ready Node with an outdated revision. It has no agent."""
+    del cluster.groups["workers"][cluster.add("workers", name, address)]
+    model = cluster.host(OTHER).state
+    metadata = {"name": name, "labels": {POOL: "web"}, "annotations": {}}
+    cluster.change(name, components=model["components"], node={**model["node"], "metadata": metadata})
+
+
+def list_releases(run):
+    calls = [given for _host, module, given in run.calls if module == "pool_nodes"]
+    return [name for given in calls if not given["_ansible_check_mode"] for name in given["names"]]
+
+
+def test_deleted_canary_of_a_pool_stops_the_run(cluster):
+    cluster.variables["cluster_pools"] = {"web": {"network": "10.0.1.0/24", "maximum": 5}}
+    cluster.variables["artifacts_mirror"] = "https://mirror.example.com"
+    for number in (1, 2, 3):
+        add_pool_node(cluster, f"web-{number}", address=f"10.0.1.{number}")
+
+    def scale_down(_host, module, _given, _answer):
+        if module == "pool_nodes":
+            cluster.change("web-1", node=None)
+
+    cluster.watch = scale_down
+    run = cluster.playbook("upgrade", "-e", "upgrade_canary=true")
+    assert (run.code, list_releases(run)) == (2, []), run.output[-3000:]
+    assert "web-1 was deleted" in run.output.partition("SUMMARY")[2], run.output[-3000:]
+
+
+def test_next_run_tests_another_node_of_the_pool(cluster):
+    cluster.change("web-2", fails_smoke_test=True)
+    run = cluster.playbook("upgrade", "-e", "upgrade_canary=true")
+    assert (run.code, list_releases(run)) == (2, ["web-2"]), run.output[-3000:]
+    assert "The canary web-2" in run.output.partition("SUMMARY")[2], run.output[-3000:]
+    cluster.change("web-2", fails_smoke_test=False)
+    assert list_releases(cluster.playbook("upgrade").ok()) == ["web-2", "web-3"]
+
+
+def test_unreachable_canary_of_the_inventory_stops_the_pools(cluster):
+    node = cluster.host(CANARY).state["node"]
+    node["metadata"].setdefault("annotations", {})["quorate.io/canary"] = "pending"
+    cluster.change(CANARY, node=node, dead=True)
+    run = cluster.playbook("upgrade")
+    assert list_releases(run) == []
+    assert f"the canary {CANARY}" in run.output, run.output[-3000:]
