@@ -18,7 +18,6 @@ VARYING = {
     r"\d+([.,:]\d+)*": "0",
     r"(0 ?(ms|s|min|m|h|d|seconds?|minutes?|hours?|days?|bytes|[kKMG]i?B)(?![a-zA-Z]) ?)+": "0 ",
     r"\b(leader|follower)\b": "member",
-    r"(kube-scheduler), (kube-controller-manager)": r"\2, \1",  # leaders restart last
     r"\s+": " ",
 }
 

@@ -248,6 +248,9 @@ def _format_places(places: Collection[str]) -> str:
 
 
 def _describe_operation(operation: _Operation, names: Sequence[str]) -> str:
+    if operation.action == "restart":
+        # Leaders restart last, so the order of the journal differs from run to run.
+        names = sorted(names)
     listed = ", ".join(to_one_line(name) for name in names)
     if not operation.kind:
         return listed

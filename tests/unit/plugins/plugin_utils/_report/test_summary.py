@@ -49,6 +49,18 @@ def task(host, name, **more):
             id="a new host is one line",
         ),
         pytest.param(
+            [component("m1", "etcd", "restart"), component("m1", "flanneld", "start")],
+            {"new": {"m1"}},
+            ["m1: restart etcd", "m1: start flanneld"],
+            id="an adopted host is not new",
+        ),
+        pytest.param(
+            [component("m1", name, "restart") for name in ("kube-scheduler", "kube-controller-manager")],
+            {},
+            ["m1: restart kube-controller-manager, kube-scheduler"],
+            id="the order of restarts does not depend on the leaders",
+        ),
+        pytest.param(
             [component("w1", "kubelet", "restart"), component("w1", "flanneld", "start")],
             {"new": {"w1"}},
             ["w1: restart kubelet", "w1: start flanneld"],
