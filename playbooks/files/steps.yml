@@ -178,7 +178,7 @@ finish:
     compares: true
   # Any add-on may be the CNI, even if the inventory does not say so.
   - {name: Wait for the CNI of the inventory, run: addons/await_network, once: survey.nodes, needs: cluster.own_network_nodes}
-  - {name: Look for a canary that stays cordoned, run: upgrade/check_canaries, once: survey.cut_off_workers, needs: changes.verify}
+  - {name: Look for a canary that stays cordoned, run: upgrade/check_canaries, once: survey.workers_without_node, unless: run.is_check}
 
 after_changes:
   - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}

@@ -151,13 +151,21 @@ def with_drains(
 def add_canaries(
     survey: Survey, topology: Topology, observations: Mapping[str, Observation], *, limit: Collection[str]
 ) -> Survey:
-    """Add the canaries that an earlier run has left, and the workers of which only the API can tell that."""
+    """Add the canaries that an earlier run has left, and the workers of which only the API can tell that.
+
+    The plan relies on the hosts alone, because the run may have to repair the API first.
+    """
+    empty_hosts = {name for name, observation in observations.items() if not observation["components"]}
+    if empty_hosts.issuperset(topology["in_use"]):
+        return survey
     workers = sorted(set(topology["nodes"]).difference(topology["masters"]).intersection(limit))
     nodes = {name: observation.get("node") for name, observation in observations.items()}
     canaries = [name for name in workers if is_canary(nodes.get(name) or {})]
     unknown = [name for name in workers if not nodes.get(name)]
-    cut_off = [name for name in unknown if name in observations and "kubelet" in observations[name]["components"]]
-    return dataclasses.replace(survey, canaries=canaries, maybe_canaries=canaries + unknown, cut_off_workers=cut_off)
+    answered = [name for name in unknown if name in observations]
+    return dataclasses.replace(
+        survey, canaries=canaries, maybe_canaries=canaries + unknown, workers_without_node=answered
+    )
 
 
 def choose_canary(topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan]) -> list[str]:

@@ -73,6 +73,16 @@ def test_canary_that_cannot_read_its_node_stops_the_next_run_but_can_be_repaired
         assert f"the canary {CANARY}" in run.output, run.output[-3000:]
 
 
+@pytest.mark.parametrize("state", [{"cannot_read_node": True}, {"components": {}}], ids=["unchanged", "reinstalled"])
+def test_run_that_leaves_the_canary_cordoned_fails(cluster, tmp_path, state):
+    cluster = cluster.copy(tmp_path / "untested")
+    cluster.change(CANARY, **state)
+    run = cluster.playbook("upgrade", f"--limit={CANARY}")
+    assert run.code == 2, run.output[-3000:]
+    assert f"the canary {CANARY}" in run.output, run.output[-3000:]
+    assert read_node(cluster, CANARY) == (NEW["kubernetes"], "cordoned")
+
+
 def test_next_run_plans_the_test_unasked_and_goes_on_after_it(cluster, tmp_path):
     del cluster.groups["workers"][CANARY]["upgrade_canary"]
     plan = tmp_path / "plan.json"
