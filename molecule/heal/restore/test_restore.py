@@ -157,7 +157,11 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
     hosts: Mapping[str, Host],
     etcdctl: Callable[..., str],
 ) -> None:
-    before = start_times(hosts["e1"]) | start_times(hosts["m1"])
+    before = {name: start_times(hosts[name]) for name in ("e1", "m1")}
+
+    def list_restarted(name: str) -> list[str]:
+        return sorted(unit for unit, time in start_times(hosts[name]).items() if time != before[name].get(unit))
+
     assert_ok(
         run_playbook(
             "restore",
@@ -166,9 +170,8 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
         )
     )
     # Only components that cache cluster data were restarted.
-    after = start_times(hosts["e1"]) | start_times(hosts["m1"])
-    assert sorted(name for name in after if after[name] != before.get(name)) == [
-        "etcd",
+    assert list_restarted("e1") == ["etcd"]
+    assert list_restarted("m1") == [
         "flanneld",
         "kube-apiserver",
         "kube-controller-manager",
