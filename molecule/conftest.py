@@ -96,6 +96,12 @@ def inventory() -> Path:
 
 
 @pytest.fixture(scope="session")
+def final_inventory() -> Path:
+    """The folder for the current inventory, if the last tests of a scenario make its own one outdated."""
+    return Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "final-inventory")
+
+
+@pytest.fixture(scope="session")
 def fresh_state_file() -> Path:
     """The file with the state of the hosts before the first run."""
     return Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "fresh.json")

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import signal
 import ssl
 import subprocess
@@ -212,11 +213,12 @@ def test_updated_inventory_clears_the_record(inventory: Path, tmp_path: Path) ->
 
 
 @pytest.fixture
-def inventory_with(inventory: Path, tmp_path: Path) -> Callable[..., Path]:
+def inventory_with(inventory: Path, final_inventory: Path) -> Callable[..., Path]:
     """A function that returns an inventory with other members and a spare, without records of earlier replacements."""
 
     def create(*etcd: str, spare: str) -> Path:
-        folder = inventory_with_groups(inventory, tmp_path / "inventory", {"etcd": list(etcd), "etcd_spares": [spare]})
+        shutil.rmtree(final_inventory, ignore_errors=True)
+        folder = inventory_with_groups(inventory, final_inventory, {"etcd": list(etcd), "etcd_spares": [spare]})
         for name in (".quorate-watch.json", "etcd_replaced.txt"):
             (folder / name).unlink()
         return folder

@@ -77,12 +77,15 @@ def test_hosts_log_no_secret(addresses: Mapping[str, str], search: Search) -> No
     assert [name for name in addresses if ("journal: systemd-journald", EXPECTED) not in places[name]] == []
 
 
-def test_diagnosis_has_no_secret(inventory: Path, addresses: Mapping[str, str], search: Search, tmp_path: Path) -> None:
+def test_diagnosis_has_no_secret(
+    inventory: Path, final_inventory: Path, addresses: Mapping[str, str], search: Search, tmp_path: Path
+) -> None:
     """It comes before the search in the output of runs, so that this includes its run."""
     if os.environ.get("QUORATE_TEST_SHORT") and inventory.parent.name != "together":
         pytest.skip("make test searches the archive of the scenario with the most secrets")
     settings = json.dumps({"diagnose_hosts": [*addresses], "diagnose_directory": str(tmp_path)})
-    run = run_playbook("diagnose", f"--extra-vars={settings}", inventory=inventory)
+    current = final_inventory if final_inventory.exists() else inventory
+    run = run_playbook("diagnose", f"--extra-vars={settings}", inventory=current)
     if "No host has been contacted" in run.flat_output and "diagnose_" not in run.flat_output:
         pytest.skip("the scenario has left an inventory that every playbook refuses")
     assert_ok(run)
