@@ -157,6 +157,7 @@ def add_canaries(
     """
     empty_hosts = {name for name, observation in observations.items() if not observation["components"]}
     if empty_hosts.issuperset(topology["in_use"]):
+        # A new cluster has no Nodes. An empty worker of a running cluster can be a canary that was reinstalled.
         return survey
     workers = sorted(set(topology["nodes"]).difference(topology["masters"]).intersection(limit))
     nodes = {name: observation.get("node") for name, observation in observations.items()}
