@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
+import importlib.metadata
 import os
 import shutil
 from collections.abc import Mapping, Sequence
-from importlib import metadata
 from pathlib import Path
 from typing import Any
 
@@ -83,7 +83,7 @@ class ActionModule(_base.LocalAction):
         staging = _run_folder.path("bundle")
         python = arguments["python"] or _standalone.get_python_version()
         architecture = arguments["control_architecture"] or _standalone.get_architecture()
-        about = {
+        metadata: _standalone.BundleMetadata = {
             "collection": _control.read_collection_metadata()["version"],
             "python": python,
             "architecture": architecture,
@@ -111,7 +111,7 @@ class ActionModule(_base.LocalAction):
             files |= {name: BundleFile(b"", digest) for name, digest in charts.read_pins().items()}
             files |= {f"{directory}/manifest.json": UNKNOWN_FILE for directory in images}
             files |= dict.fromkeys(_packages.list_planned_descriptions(staging), UNKNOWN_FILE)
-            return _predict_result(path, files, about)
+            return _predict_result(path, files, metadata)
 
         files |= charts.download()
         for directory, reference in images.items():
@@ -119,13 +119,13 @@ class ActionModule(_base.LocalAction):
         self._report_progress(f"download the Python packages for Python {python} on {architecture}")
         files |= _control.download_wheels(
             _run_folder.path("wheels"),
-            ansible=metadata.version("ansible-core"),
+            ansible=importlib.metadata.version("ansible-core"),
             python=python,
             architecture=architecture,
         )
         files |= _archive.collect_files(staging)
 
-        plan = self._write_if_changed(path, files, about)
+        plan = self._write_if_changed(path, files, metadata)
         outcome = "was written" if plan else "is up to date"
         host_architectures = " and ".join(arguments["architectures"])
         report = [
@@ -139,15 +139,18 @@ class ActionModule(_base.LocalAction):
         ]
         return _build_result(plan, report=report)
 
-    def _write_if_changed(self, path: str, files: Mapping[str, BundleFile], about: Mapping[str, str]) -> list[str]:
+    def _write_if_changed(
+        self, path: str, files: Mapping[str, BundleFile], metadata: _standalone.BundleMetadata
+    ) -> list[str]:
         """Write the archive unless it is up to date, and return the changes."""
         old_manifest = _archive.read_existing_manifest(path)
-        new_manifest = _archive.build_manifest(files, about)
+        new_manifest = _archive.build_manifest(files, metadata)
         if old_manifest == new_manifest:
             return []
         self._report_progress(f"write {path}")
-        _archive.write(path, files, about=about, progress=self._report_progress)
-        return _describe_changes(path, old_manifest.get("files", {}), new_manifest["files"])
+        _archive.write(path, files, metadata=metadata, progress=self._report_progress)
+        old_digests = old_manifest["files"] if old_manifest else {}
+        return _describe_changes(path, old_digests, new_manifest["files"])
 
     def _fetch_artifacts(self, needs: Sequence[Need], *, digests: str | None = None) -> dict[str, BundleFile]:
         """Fetch, verify and pin the binaries and the image archives. One error lists all that are wrong."""
@@ -227,10 +230,10 @@ def _copy_world_readable(file: BundleFile, target: Path) -> None:
         os.fchmod(copy.fileno(), 0o755 if file.is_executable else 0o644)
 
 
-def _predict_result(path: str, files: Mapping[str, BundleFile], about: Mapping[str, str]) -> dict[str, Any]:
+def _predict_result(path: str, files: Mapping[str, BundleFile], metadata: _standalone.BundleMetadata) -> dict[str, Any]:
     """Return the result of check mode. What pip, package managers and registries would give counts as unchanged."""
     old_manifest = _archive.read_existing_manifest(path)
-    old_digests: dict[str, str] = old_manifest.get("files", {})
+    old_digests = old_manifest["files"] if old_manifest else {}
     predictable_prefixes = (_standalone.ARTIFACTS, _standalone.COLLECTION, _standalone.PROGRAMS)
     new_digests = {
         name: digest
@@ -243,7 +246,7 @@ def _predict_result(path: str, files: Mapping[str, BundleFile], about: Mapping[s
         else:
             new_digests[name] = file.digest
 
-    has_same_metadata = about.items() <= old_manifest.items()
+    has_same_metadata = old_manifest is not None and metadata.items() <= old_manifest.items()
     if new_digests == old_digests and has_same_metadata:
         return _build_result(
             [], report=[f"{path} is up to date, unless there are newer packages of Python or of the distributions."]

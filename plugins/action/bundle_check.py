@@ -68,7 +68,7 @@ class ActionModule(_base.LocalAction):
 
     def _find_problems(
         self,
-        manifest: Mapping[str, Any],
+        manifest: _standalone.Manifest,
         repositories: Sequence[_packages.PackageRepository],
         arguments: Mapping[str, Any],
         task_vars: Mapping[str, Any],
@@ -110,12 +110,13 @@ def _find_chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts
 
 
 def _find_control_node_problems(
-    manifest: Mapping[str, Any], arguments: Mapping[str, Any], *, needs_rclone: bool
+    manifest: _standalone.Manifest, arguments: Mapping[str, Any], *, needs_rclone: bool
 ) -> Iterator[str]:
     files = manifest["files"]
-    for key, option in (("python", "python"), ("architecture", "control_architecture")):
-        if arguments[option] not in ("", manifest[key]):
-            yield f"its Python packages are for {manifest[key]}, but bundle_{option} is {arguments[option]}"
+    bundled_for = {"python": manifest["python"], "control_architecture": manifest["architecture"]}
+    for option, value in bundled_for.items():
+        if arguments[option] not in ("", value):
+            yield f"its Python packages are for {value}, but bundle_{option} is {arguments[option]}"
     if not any(name.startswith(f"{_standalone.WHEELS}ansible_core-") for name in files):
         yield "it lacks ansible-core"
     binaries = [os.path.basename(path) for path in arguments["programs"]]

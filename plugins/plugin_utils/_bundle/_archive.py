@@ -17,7 +17,7 @@ import tempfile
 import time
 from collections.abc import Callable, Mapping
 from pathlib import Path
-from typing import IO, Any
+from typing import IO
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import (
@@ -25,6 +25,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standa
     SUMS,
     TOP_DIRECTORY,
     BundleError,
+    BundleMetadata,
+    Manifest,
 )
 
 _PROGRESS_BYTES = 200_000_000
@@ -62,9 +64,8 @@ def collect_files(directory: str | Path, *, prefix: str = "") -> dict[str, Bundl
     }
 
 
-def build_manifest(files: Mapping[str, BundleFile], about: Mapping[str, str]) -> dict[str, Any]:
-    """Build the manifest. C(about) has the versions of the collection and of Python, and the architecture."""
-    return {"format": _standalone.FORMAT, **about, "files": {name: files[name].digest for name in sorted(files)}}
+def build_manifest(files: Mapping[str, BundleFile], metadata: BundleMetadata) -> Manifest:
+    return {"format": _standalone.FORMAT, **metadata, "files": {name: files[name].digest for name in sorted(files)}}
 
 
 def check_destination(path: str) -> None:
@@ -80,22 +81,22 @@ def check_destination(path: str) -> None:
         raise BundleError(f"{path} exists, and is not a bundle archive. Move it away, or set bundle_file.")
 
 
-def read_existing_manifest(path: str) -> dict[str, Any]:
-    """Return the manifest of the archive; empty if it is missing or damaged."""
+def read_existing_manifest(path: str) -> Manifest | None:
+    """Return the manifest of the archive, or None if it is missing or damaged."""
     try:
         return _standalone.verify_bundle(path)[0]
     except BundleError:
-        return {}
+        return None
 
 
 def write(
-    path: str, files: Mapping[str, BundleFile], *, about: Mapping[str, str], progress: Callable[[str], None]
+    path: str, files: Mapping[str, BundleFile], *, metadata: BundleMetadata, progress: Callable[[str], None]
 ) -> None:
     """Write the archive. It gets its final name only after it was read back and verified."""
     unsafe = sorted(repr(name) for name in files if not _standalone.is_safe_path(name))
     if unsafe:
         raise BundleError(f"A bundle cannot have files with these names: {', '.join(unsafe)}. Rename them.")
-    new_manifest = build_manifest(files, about)
+    new_manifest = build_manifest(files, metadata)
     text = json.dumps(new_manifest, indent=1).encode() + b"\n"
     sums = _standalone.format_sums(new_manifest["files"], manifest=text)
     # A bundle is recognized by its first member, the manifest.

@@ -28,7 +28,7 @@ import tarfile
 import zipfile
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import IO, Any
+from typing import IO, TypedDict
 
 FORMAT = 1
 """Rises only if an older collection would misread a bundle. Another kind of content is just another directory."""
@@ -57,6 +57,21 @@ _LAUNCHER = (
 
 class BundleError(Exception):
     """A bundle cannot be used. The message says why, and what to do."""
+
+
+class BundleMetadata(TypedDict):
+    """The version of the collection in a bundle, and the Python version and architecture of its control node."""
+
+    collection: str
+    python: str
+    architecture: str
+
+
+class Manifest(BundleMetadata):
+    """The content of manifest.json. C(files) has the SHA-256 of each file, by its name in the bundle."""
+
+    format: int
+    files: dict[str, str]
 
 
 @dataclasses.dataclass
@@ -108,18 +123,15 @@ def format_sums(files: Mapping[str, str], *, manifest: bytes) -> bytes:
     return "".join(f"{digests[name]}  {name}\n" for name in sorted(digests)).encode()
 
 
-def parse_manifest(content: bytes | None, *, where: str) -> dict[str, Any]:
-    """Parse and validate a manifest.
-
-    It has the keys C(format), C(collection), C(python), C(architecture), and C(files), which are digests by name.
-    """
+def parse_manifest(content: bytes | None, *, where: str) -> Manifest:
+    """Parse and validate a manifest."""
     if content is None:
         raise BundleError(
             f"{where} has no {MANIFEST}, so it is not a bundle. "
             f"Name the archive of the playbook bundle, or the directory {TOP_DIRECTORY} from it."
         )
     try:
-        manifest: dict[str, Any] = json.loads(content)
+        manifest: Manifest = json.loads(content)
         if manifest["format"] > FORMAT:
             raise BundleError(
                 f"{where} has format {manifest['format']}, which is too new. "
@@ -133,7 +145,7 @@ def parse_manifest(content: bytes | None, *, where: str) -> dict[str, Any]:
     return manifest
 
 
-def _has_valid_fields(manifest: Mapping[str, Any]) -> bool:
+def _has_valid_fields(manifest: Manifest) -> bool:
     if not all(isinstance(manifest[key], str) for key in ("collection", "python", "architecture")):
         return False
     return all(
@@ -183,7 +195,7 @@ def _read_archive(path: str) -> BundleContents:
     return contents
 
 
-def find_damage(contents: BundleContents, manifest: Mapping[str, Any]) -> Iterator[str]:
+def find_damage(contents: BundleContents, manifest: Manifest) -> Iterator[str]:
     """Yield each difference between a bundle and its manifest."""
     yield from contents.unsafe
     sums = format_sums(manifest["files"], manifest=contents.documents[MANIFEST])
@@ -208,7 +220,7 @@ def format_problems(problems: Sequence[str]) -> str:
     return "".join(f"\n- {line}" for line in lines) + "\n"
 
 
-def verify_bundle(path: str) -> tuple[dict[str, Any], BundleContents]:
+def verify_bundle(path: str) -> tuple[Manifest, BundleContents]:
     """Return the manifest and the contents of a bundle. Raise an error if it is damaged."""
     contents = read_bundle(path)
     manifest = parse_manifest(contents.documents.get(MANIFEST), where=path)
@@ -220,7 +232,7 @@ def verify_bundle(path: str) -> tuple[dict[str, Any], BundleContents]:
 # --- the installation on a control node -------------------------------------------------------------------------------
 
 
-def install(root: Path, manifest: Mapping[str, Any], *, into: Path) -> None:
+def install(root: Path, manifest: Manifest, *, into: Path) -> None:
     """Create a virtual environment with Ansible, and install the collection.
 
     After a failure, the former environment is back.

@@ -25,7 +25,7 @@ def test_site_refuses_a_damaged_bundle_and_installs_from_an_intact_one(tmp_path)
     _archive.write(
         str(tmp_path / "bundle.tar"),
         files,
-        about={"collection": "1.0.0", "python": "3.13", "architecture": "amd64"},
+        metadata={"collection": "1.0.0", "python": "3.13", "architecture": "amd64"},
         progress=print,
     )
     subprocess.run(["tar", "-xf", "bundle.tar"], cwd=tmp_path, check=True)

@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archiv
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._standalone import BundleError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpacked import UnpackedBundle
 
-ABOUT = {
+METADATA = {
     "collection": "1.0.0",
     "python": _standalone.get_python_version(),
     "architecture": _standalone.get_architecture(),
@@ -34,7 +34,7 @@ FILES = {
 
 @pytest.fixture
 def archive(tmp_path):
-    _archive.write(str(tmp_path / "bundle.tar"), FILES, about=ABOUT, progress=print)
+    _archive.write(str(tmp_path / "bundle.tar"), FILES, metadata=METADATA, progress=print)
     return tmp_path / "bundle.tar"
 
 
@@ -132,7 +132,7 @@ def test_run_gets_only_files_of_the_manifest(top):
 def test_failure_leaves_the_former_archive(archive, files):
     before = archive.read_bytes()
     with pytest.raises(BundleError):
-        _archive.write(str(archive), files, about=ABOUT, progress=print)
+        _archive.write(str(archive), files, metadata=METADATA, progress=print)
     assert (list(archive.parent.iterdir()), archive.read_bytes()) == ([archive], before)
 
 
@@ -146,9 +146,9 @@ def test_only_a_bundle_is_replaced(archive, top):
 def test_installation_refuses_another_python_and_a_foreign_directory(top, tmp_path):
     (tmp_path / "ansible").mkdir()
     (tmp_path / "ansible/site.yml").touch()
-    for about, expected in (({**ABOUT, "python": "3.99"}, "bundle_python="), (ABOUT, "not from a bundle")):
+    for metadata, expected in (({**METADATA, "python": "3.99"}, "bundle_python="), (METADATA, "not from a bundle")):
         with pytest.raises(BundleError, match=expected):
-            _standalone.install(top, about, into=tmp_path / "ansible")
+            _standalone.install(top, metadata, into=tmp_path / "ansible")
     assert (tmp_path / "ansible/site.yml").exists()
 
 
@@ -159,7 +159,7 @@ def test_failed_installation_puts_the_former_one_back(top, tmp_path):
     (top / _standalone.WHEELS).mkdir(parents=True)
     zipfile.ZipFile(top / _standalone.WHEELS / "empty-1-py3-none-any.whl", "w").close()
     with pytest.raises(BundleError, match="No module named 'cryptography'"):
-        _standalone.install(top, ABOUT, into=into)
+        _standalone.install(top, METADATA, into=into)
     assert [path.read_text() for path in into.iterdir()] == ["former"]
 
 
@@ -194,9 +194,9 @@ def test_rclone_has_to_fit_the_control_node(tmp_path, monkeypatch):
     with pytest.raises(BundleError, match="has none"):
         _control.collect_binaries([], needs_rclone=True, architecture="amd64")
     (tmp_path / "rclone").symlink_to(sys.executable)
-    assert list(_control.collect_binaries([], needs_rclone=True, architecture=ABOUT["architecture"])) == [
+    assert list(_control.collect_binaries([], needs_rclone=True, architecture=METADATA["architecture"])) == [
         "control/bin/rclone"
     ]
-    (other,) = {"amd64", "arm64"} - {ABOUT["architecture"]}
+    (other,) = {"amd64", "arm64"} - {METADATA["architecture"]}
     with pytest.raises(BundleError, match=f"not a binary for Linux on {other}"):
         _control.collect_binaries([], needs_rclone=True, architecture=other)
