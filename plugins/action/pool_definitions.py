@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
@@ -55,7 +56,7 @@ class ActionModule(_base.Action):
         if arguments["former"]:
             objects = []
             for pool in arguments["former"]:
-                objects += _objects.build_pool_objects(pool, token="", definition={}, agent=b"")
+                objects += _objects.build_pool_objects(pool, token="", definition=None, agent=b"")
             manifest_arguments.update(objects=objects, state="absent")
         else:
             try:
@@ -85,12 +86,12 @@ class ActionModule(_base.Action):
         revisions = {}
         for pool, settings in _pool_settings.read_settings(self._templar, task_vars).items():
             renderer = _pool_definitions.PoolRenderer(self, task_vars, store=store, pool=pool)
-            definition = renderer.render(settings, certificate_days=arguments["certificate_days"])
+            content = renderer.render(settings, certificate_days=arguments["certificate_days"])
             # A preview has not made the key.
             is_new = self._task.check_mode and store.read(_authority.TOKEN_KEY) is None
             token = "" if is_new else _pool_secrets.derive_token(store, pool, topology["pools"][pool]["token_version"])
-            revisions[pool] = _objects.compute_revision(definition, agent.digest)
-            definition["revision"] = revisions[pool]
+            revisions[pool] = _objects.compute_revision(content, agent.digest)
+            definition: Definition = {**content, "revision": revisions[pool]}
             objects += _objects.build_pool_objects(pool, token=token, definition=definition, agent=archive)
         return objects, revisions
 

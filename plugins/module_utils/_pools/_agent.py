@@ -30,6 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import (
     _preparation,
     _request,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
 
 # The user data writes the first file, and its loader the next two.
@@ -180,7 +181,7 @@ class PoolAgent:
             return client, node
         return client, None
 
-    def _fetch_definition(self, client: _client.Client) -> dict[str, Any]:
+    def _fetch_definition(self, client: _client.Client) -> Definition:
         """Fetch the current definition of the pool.
 
         If another agent comes with it, that one replaces this process, because only it is sure to understand the
@@ -195,7 +196,7 @@ class PoolAgent:
             _host.log("Starting the new version of the agent.")
             _files.write_file(AGENT_PATH, data["agent.zip"], mode="0600")
             restart()
-        return dict(json.loads(data["definition.json"]))
+        return dict(json.loads(data["definition.json"]))  # type: ignore[return-value]
 
     def _report(self, client: _client.Client, annotations: dict[str, str]) -> None:
         """Set annotations of the Node. An empty value removes one."""
@@ -242,7 +243,7 @@ class PoolAgent:
         if node is None:
             raise _host.HostError("The API server does not accept the new certificate, or the Node is gone already.")
 
-    def _renew_certificates(self, client: _client.Client, definition: _machine.Definition) -> None:
+    def _renew_certificates(self, client: _client.Client, definition: Definition) -> None:
         claim = self._build_claim(_request.CLIENT)
         if claim.address not in _machine.list_addresses():
             raise _host.HostError(
@@ -262,7 +263,7 @@ class PoolAgent:
                 "A new certificate is from another CA than the revision has, or the clock is wrong. Run site."
             )
 
-    def _apply_revision(self, client: _client.Client, definition: _machine.Definition, *, released_at: int) -> NoReturn:
+    def _apply_revision(self, client: _client.Client, definition: Definition, *, released_at: int) -> NoReturn:
         _host.log(f"Applying the revision {definition['revision']}.")
         _machine.refuse_other_runtime(definition)
         _machine.refuse_other_ca(definition, server=client.server)

@@ -35,10 +35,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _model, _request
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_plan
-
-Definition = Mapping[str, Any]
-"""The content of definition.json. C(PoolRenderer.render) in plugin_utils/_definitions builds it."""
 
 PACKAGE_SECONDS = 900
 

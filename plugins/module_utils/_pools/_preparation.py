@@ -5,16 +5,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall, _kernel_modules, _selinux
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _host, _system, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import SystemSettings
 
 
-def prepare(system: Mapping[str, Any]) -> None:
-    """Refuse a new machine that is unfit, or else open its firewall. C(system) is the part C(system) of a definition.
+def prepare(system: SystemSettings) -> None:
+    """Refuse a new machine that is unfit, or else open its firewall.
 
     A machine that runs already only logs its problems, because a refusal would also keep upgrades and new CAs from it.
     """
@@ -34,7 +34,7 @@ def prepare(system: Mapping[str, Any]) -> None:
             _host.run(command)
 
 
-def _find_problems(system: Mapping[str, Any], *, firewall: str) -> Iterator[str]:
+def _find_problems(system: SystemSettings, *, firewall: str) -> Iterator[str]:
     if firewall and system["firewall_networks"] is None and not _accepts_pods(system, firewall=firewall):
         yield _firewall.format_refusal(firewall)
     selinux_files = {path: _read_text(path) for path in _selinux.FILES}
@@ -50,12 +50,12 @@ def _find_problems(system: Mapping[str, Any], *, firewall: str) -> Iterator[str]
     yield from _kernel_modules.describe_problems(_system.find_unloadable_modules(system["modules"]))
 
 
-def _accepts_pods(system: Mapping[str, Any], *, firewall: str) -> bool:
+def _accepts_pods(system: SystemSettings, *, firewall: str) -> bool:
     """Whether the image of the machine already has the firewall rules that the cluster needs."""
     return firewall in (_firewall.FIREWALLD, _firewall.UFW) and not _find_missing_rules(system, firewall=firewall)
 
 
-def _find_missing_rules(system: Mapping[str, Any], *, firewall: str) -> list[_firewall.Rule]:
+def _find_missing_rules(system: SystemSettings, *, firewall: str) -> list[_firewall.Rule]:
     contents = {path: _read_text(path) for path in _firewall.FILES}
     return _firewall.find_missing_rules(
         firewall, hosts=system["firewall_networks"] or (), pods=system["pod_networks"], contents=contents

@@ -15,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ADDONS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import DefinitionContent
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
     _binaries,
@@ -59,7 +60,7 @@ class PoolRenderer:
         self._name = pool
         self._pool = self._topology["pools"][pool]
 
-    def render(self, settings: Mapping[str, Any], *, certificate_days: int) -> dict[str, Any]:
+    def render(self, settings: Mapping[str, Any], *, certificate_days: int) -> DefinitionContent:
         """Return everything that an agent needs, as plain data."""
         machine = _stand_in.StandIn(self._action, self._build_variables(settings), templates=_templates.Templates)
         api = self._topology["api"]
@@ -70,7 +71,7 @@ class PoolRenderer:
             node_packages = machine.evaluate(
                 "{} | quorate.kubernetes.merge_settings(node_packages, node_extra_packages)"
             )
-            system = machine.evaluate(SYSTEM)
+            system = to_plain(machine.evaluate(SYSTEM))
         except _stand_in.UnknownValueError as error:
             raise _component_definitions.DefinitionError(
                 f"The pool {self._name} reads {error} in a variable or a template. "
@@ -90,7 +91,9 @@ class PoolRenderer:
             "certificates": {certificate["path"]: certificate["usages"][0] for certificate in pki["certificates"]},
             "packages": {"apt-get": packages, "dnf": _system_packages.translate_to_red_hat(packages)},
             "system": {
-                **to_plain(system),
+                "allows_selinux": system["allows_selinux"],
+                "firewall_networks": system["firewall_networks"],
+                "modules": system["modules"],
                 "abilities": _list_needed_abilities(to_plain(components)),
                 "pod_networks": list(self._topology["network"]["pods"]),
                 "programs_directory": artifacts["destination"],

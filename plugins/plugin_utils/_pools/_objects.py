@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition, DefinitionContent
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _program
@@ -34,7 +35,7 @@ def _encode_secret_data(values: Mapping[str, bytes]) -> dict[str, str]:
     return {name: base64.b64encode(value).decode() for name, value in values.items()}
 
 
-def compute_revision(definition: Mapping[str, Any], agent_digest: str) -> str:
+def compute_revision(definition: DefinitionContent, agent_digest: str) -> str:
     """Compute the digest of what the machines of a pool do.
 
     Comments in the templates of the collection do not count. They reach running nodes with the next revision.
@@ -62,10 +63,11 @@ def _read_template_comments() -> frozenset[str]:
     return frozenset(line for line in lines if line.lstrip().startswith("# "))
 
 
-def build_pool_objects(pool: str, *, token: str, definition: Mapping[str, Any], agent: bytes) -> list[dict[str, Any]]:
+def build_pool_objects(pool: str, *, token: str, definition: Definition | None, agent: bytes) -> list[dict[str, Any]]:
     """Build the objects with the token and the definition of a pool.
 
     The definition is a Secret, because it may have the credentials of registries and of the log shipper.
+    Objects that are to be deleted need none.
     """
     name = _model.get_secret_name(pool)
     token_id = _pool_secrets.derive_token_id(pool)
