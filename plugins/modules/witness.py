@@ -137,10 +137,6 @@ def build_report(question: Mapping[str, Any]) -> dict[str, Any]:
     digests = _hash_files(question["digests"])
     connection = _client.EtcdConnection.for_local_member(question["endpoints"])
     balancer = _read_text(question["balancer"])
-    nodes = None
-    if question["nodes"]:
-        server = f"https://127.0.0.1:{question['port']}"
-        nodes = _kubernetes_observe.read_node_addresses(server, selector=question["nodes"], timeout=LIST_SECONDS)
     contents = {path: _read_text(path) for path in question["contents"]}
     encryption_keys = _components_observe.read_key_names([question["encryption"]])
 
@@ -150,6 +146,7 @@ def build_report(question: Mapping[str, Any]) -> dict[str, Any]:
     masters = None
     if "kube-apiserver" in records:
         masters = _peers_observe.observe_masters(port=question["port"], balancer=balancer, expected=question["masters"])
+    nodes = _list_nodes(question["nodes"], port=question["port"]) if question["nodes"] else []
     etcd_client_config = "".join(_read_text(path) for path in question["storage"])
     endpoints = _peers_observe.observe_endpoints(etcd_client_config, expected=list(question["members"].values()))
 
@@ -163,9 +160,16 @@ def build_report(question: Mapping[str, Any]) -> dict[str, Any]:
         "members": members,
         "masters": masters,
         "endpoints": endpoints,
-        "nodes": list(nodes or ()),
+        "nodes": nodes,
         "versions": _versions.find_versions(component_config, directory=binaries["directory"]),
     }
+
+
+def _list_nodes(selector: str, *, port: int) -> list[str] | None:
+    """Return the names of the Nodes that a label selector matches, or None if the local API server fails."""
+    server = f"https://127.0.0.1:{port}"
+    addresses = _kubernetes_observe.read_node_addresses(server, selector=selector, timeout=LIST_SECONDS)
+    return None if addresses is None else list(addresses)
 
 
 def _hash_files(paths: list[str]) -> dict[str, str]:

@@ -149,11 +149,26 @@ def check_nodes(topology: Topology, reports: Sequence[HostReport], *, lost: Coll
         )
 
 
+def check_nodes_are_listed(topology: Topology, reports: Sequence[HostReport]) -> Iterator[Finding]:
+    """Report that API servers answer, but none has listed the nodes.
+
+    A cluster without a working API server is not refused, because the run may be its repair.
+    """
+    masters = [report for report in reports if report.host in topology["masters"] and report.has_reached_api]
+    if masters and all(master.nodes is None for master in masters):
+        yield Finding(
+            Kind.NO_WITNESS,
+            f"Listing the nodes failed on {show_hosts([master.host for master in masters])}, "
+            "so the run cannot confirm that the inventory has all of them",
+            "Check the API servers with the playbook status, and run again",
+        )
+
+
 def _find_missing_nodes(topology: Topology, reports: Sequence[HostReport], *, gone: Collection[str]) -> set[str]:
     nodes: set[str] = set()
     for report in reports:
         if report.host in topology["masters"]:
-            nodes.update(report.nodes)
+            nodes.update(report.nodes or ())
     known = {to_node_name(host) for host in (*topology["nodes"], *gone)}
     return nodes - known
 

@@ -55,7 +55,7 @@ ANSWER_SHAPE = expect_fields(
     {
         "components": expect_list(TEXT),
         "encryption_keys": expect_list(TEXT),
-        "nodes": expect_list(TEXT),
+        "nodes": allow_none(expect_list(TEXT)),
         "contents": expect_mapping(TEXT),
         "digests": expect_mapping(TEXT),
         "members": _PEER_LIST_SHAPE,
@@ -102,7 +102,7 @@ class HostReport:
         members: The unexpected members of etcd, or None if no member has answered the host.
         masters: The unexpected masters, or None if the host has no API server.
         endpoints: The unexpected members that its API server uses.
-        nodes: All Nodes except those of pools, if the host was asked for them.
+        nodes: All Nodes except those of pools, if the host was asked for them. None if it could not list them.
         versions: PACKAGE/VERSION of each binary that its components use.
         adoption: Its record of an adoption that is not finished.
     """
@@ -119,13 +119,17 @@ class HostReport:
     members: PeerList | None = None
     masters: PeerList | None = None
     endpoints: Sequence[Peer] = ()
-    nodes: Sequence[str] = ()
+    nodes: Sequence[str] | None = ()
     versions: Sequence[str] = ()
     adoption: str = ""
 
     @property
     def has_api_server(self) -> bool:
         return _host_files.API_SERVER in self.components
+
+    @property
+    def has_reached_api(self) -> bool:
+        return self.masters is not None and self.masters.is_current
 
 
 def build_question(topology: Topology, *, all_nodes: bool = False) -> dict[str, Any]:

@@ -116,7 +116,8 @@ class CheckoutValidation:
             # A master may have come back from an old disk image. The records on the others reveal that.
             if self.unverified:
                 return True
-            return not any(report.masters and report.masters.is_current for report in self._select_matching_witnesses())
+            witnesses = self._select_matching_witnesses()
+            return not any(report.has_reached_api and report.nodes is not None for report in witnesses)
         if is_member:
             return False
         # A worker can only show that a cluster has run.
@@ -249,6 +250,8 @@ class CheckoutValidation:
         else:
             gone = [*self.lost, *self.leaving]
             yield from _host_findings.check_awx_job(self.topology, trusted, gone=gone, is_slice=self.is_slice)
+        if self.needs_nodes or self.is_slice:
+            yield from _host_findings.check_nodes_are_listed(self.topology, trusted)
         unreachable = {report.host for report in self.reports if report.error}
         unreachable.update(self.silent)
         yield from _host_findings.check_addresses(self.topology, trusted, unreachable=sorted(unreachable))

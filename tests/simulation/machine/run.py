@@ -211,8 +211,8 @@ class Run:
             fields["signing_key"] = hashlib.sha256(host.api_server.signing_key.encode()).hexdigest()
             fields["authorization"] = host.api_server.authorization
             fields["masters"] = peer_list
-            if arguments["all_nodes"] and self.cluster.has_quorum:
-                fields["nodes"] = sorted(self.cluster.nodes)
+            if arguments["all_nodes"]:
+                fields["nodes"] = sorted(self.cluster.nodes) if self.cluster.has_quorum else None
         return _host_report.HostReport(host.name, components=components, trusted=trusted, pools=pools, **fields)
 
 

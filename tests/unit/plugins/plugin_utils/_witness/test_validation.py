@@ -100,6 +100,27 @@ def test_healthy_cluster_has_one_witness(world):
     assert (asked(validation), stopped(validation), verdict.is_current, verdict.masters) == (["m1"], [], True, ["m1"])
 
 
+def test_next_master_is_asked_if_one_cannot_list_the_nodes(world):
+    answers = {"m1": {**world["master"], "nodes": None}, "m2": {**world["master"], "nodes": [*MASTERS, "w1", "w2"]}}
+    validation = validate(answers, world["keys"])
+    assert (asked(validation), refused(validation)) == (["m1", "m2"], [Kind.RUNNING_HOST])
+    assert refused(validate(answers, world["keys"], workers=("w1", "w2"))) == []
+
+
+@pytest.mark.parametrize(
+    ("has_api", "options", "refusals"),
+    [
+        pytest.param(True, {}, [Kind.NO_WITNESS], id="rotation"),
+        pytest.param(True, {"needs_nodes": False, "is_slice": True}, [Kind.NO_WITNESS], id="slice of an AWX job"),
+        pytest.param(True, {"needs_nodes": False}, [], id="whole AWX job"),
+        pytest.param(False, {}, [], id="rotation that has to start the API servers"),
+    ],
+)
+def test_failed_list_of_nodes_does_not_count_as_an_empty_one(world, has_api, options, refusals):
+    master = {**world["master"], "masters": peers(is_current=has_api), "nodes": None}
+    assert refused(validate(dict.fromkeys(MASTERS, master), world["keys"], **options)) == refusals
+
+
 def test_external_etcd_adds_one_member(world):
     member = {**EMPTY, "components": ["etcd"], "members": peers()}
     master = {**world["master"], "members": None}
