@@ -121,7 +121,8 @@ def parse_nodes(parameters: Mapping[str, Any]) -> list[WantedNode]:
     duplicates = sorted(name for name, count in counts.items() if count > 1)
     if duplicates:
         raise NodeError(f"Named more than once: {', '.join(duplicates)}.")
-    if not nodes and not (parameters.get("wait_ready") and parameters.get("state") in ("present", "uncordoned")):
+    waits = parameters.get("wait_ready") and parameters.get("state", "present") in ("present", "uncordoned")
+    if not nodes and not waits:
         raise NodeError("No node is named. Set name or nodes.")
     return nodes
 

@@ -56,6 +56,7 @@ def test_values_become_text() -> None:
         pytest.param({"name": "a"}, ["a"], id="name"),
         pytest.param({"name": "a", "nodes": [{"name": "b"}]}, ["a", "b"], id="both"),
         pytest.param({"wait_ready": ["a"], "state": "present"}, [], id="only wait_ready"),
+        pytest.param({"wait_ready": ["a"]}, [], id="only a wait, with the default state"),
     ],
 )
 def test_all_wanted(parameters: dict[str, Any], names: list[str]) -> None:
