@@ -24,7 +24,7 @@ class ActionModule(_api.ApiAction):
     """Send a master its own client certificate, and one for each user that API servers have to refuse."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = self.public_arguments()
+        arguments = self.get_host_arguments()
         names = [str(name) for name in arguments["names"]]
         try:
             identity = self.identity(task_vars)

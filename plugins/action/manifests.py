@@ -156,13 +156,16 @@ class ActionModule(_api.ApiAction):
                 "executions": 0,
             }
         secret_arguments = {"identity": identity, "documents": json.dumps(objects)}
-        public_arguments = {
-            key: value for key, value in self.public_arguments().items() if key not in CONTROL_NODE_OPTIONS
+        get_host_arguments = {
+            key: value for key, value in self.get_host_arguments().items() if key not in CONTROL_NODE_OPTIONS
         }
-        if public_arguments.get("replace"):
+        if get_host_arguments.get("replace"):
             # Only site and upgrade have a name. An adoption, for example, must not delete what kubeadm has created.
-            public_arguments["replace"] = bool(_run_plan.load().cluster.playbook.name)
+            get_host_arguments["replace"] = bool(_run_plan.load().cluster.playbook.name)
         timeout = float(arguments.get("wait_timeout", 300))
         return self.poll(
-            {**public_arguments, **secret_arguments}, task_vars=task_vars, timeout=timeout, merge=_api.merge_wait_status
+            {**get_host_arguments, **secret_arguments},
+            task_vars=task_vars,
+            timeout=timeout,
+            merge=_api.merge_wait_status,
         )

@@ -79,7 +79,7 @@ class ActionModule(_api.ApiAction):
     GROUP = _api.NODE_OPERATORS
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = self.public_arguments()
+        arguments = self.get_host_arguments()
         result = self._run(arguments, task_vars)
         if result.get("changed"):
             _note_changes(

@@ -32,7 +32,7 @@ class ActionModule(_api.ApiAction):
         directory = Path(options["directory"])
         manifests = _directory.read_manifests(directory, namespace=options["namespace"], loader=self._loader)
         arguments = {
-            **self.public_arguments(),
+            **self.get_host_arguments(),
             "identity": self.identity(task_vars),
             "documents": json.dumps(manifests),
         }

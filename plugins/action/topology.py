@@ -111,9 +111,14 @@ def _has_empty_limit() -> bool:
     return limit is not None and not limit.strip(", ")
 
 
+def _is_first_check(arguments: Mapping[str, Any]) -> bool:
+    """A run checks the inventory again when it learns addresses or records. It then passes its ID."""
+    return not arguments["run"]
+
+
 def _build_failure(problems: list[Problem], *, hosts: list[str], arguments: Mapping[str, Any]) -> dict[str, Any]:
     """Build the result of a task that refuses the inventory."""
-    if not arguments["run"]:
+    if _is_first_check(arguments):
         so_far = NOT_CONTACTED
     elif arguments["addresses"]:
         so_far = "The hosts have only been read, nothing has been changed."
@@ -179,7 +184,10 @@ class _CheckState:
 
 
 def _list_other_passphrases(parsed: _reader.ParsedInventory, arguments: Mapping[str, Any]) -> list[str]:
-    """No other playbook takes a former passphrase, because whoever knows it could have written an archive."""
+    """Return the other passphrases to try, but only for a playbook that changes them.
+
+    Whoever knows a former passphrase could have written an archive with it.
+    """
     playbook = _model.Playbook(**arguments["playbook"])
     return _ca_check.list_passphrases(parsed.settings) if playbook.changes_passphrases else []
 
@@ -276,7 +284,7 @@ class ActionModule(_base.LocalAction):
             templar=self._templar,
             task_vars=task_vars,
             play_variable_names=_ansible.get_play_variable_names(self),
-            again=bool(arguments["run"]),
+            again=not _is_first_check(arguments),
             unneeded=unneeded,
         )
         parsed = reader.read(groups, variables=variables, folder=directory)
@@ -299,7 +307,7 @@ class ActionModule(_base.LocalAction):
         _add_cluster_records(state, templates)
         _check_addresses_are_known(state)
         state.problems += state.parsed.problems
-        if not state.arguments["run"]:
+        if _is_first_check(state.arguments):
             self._check_unread_files(state)
         _check_inventory(state)
         self._check_values(state, templates)
@@ -379,7 +387,7 @@ class ActionModule(_base.LocalAction):
 
     def _check_manifests(self, state: _CheckState) -> None:
         """Check the manifests and add-ons of the user. Only the first check of a run reads them."""
-        if state.arguments["run"] or not state.arguments["manifests"]:
+        if not _is_first_check(state.arguments) or not state.arguments["manifests"]:
             return
         for check in (_inventory_check.check, _addon_checks.check):
             problems, warnings = check(state.inventory, directory=state.inventory_directory, loader=self._loader)
@@ -456,13 +464,13 @@ def _add_host_records(state: _CheckState) -> None:
     groups, group_problems = _group_checks.clean_removal_groups(state.groups, state.parsed.settings.values)
     inventory = dataclasses.replace(state.inventory, groups=groups)
     inventory, replacement_problems = _inventory_records.with_replacements(
-        inventory, directory=directory, further=arguments["replaced"]
+        inventory, directory=directory, from_this_run=arguments["replaced"]
     )
     inventory, expulsion_problems = _inventory_records.with_expulsions(
-        inventory, directory=directory, further=arguments["expelled"]
+        inventory, directory=directory, from_this_run=arguments["expelled"]
     )
     inventory, address_problems = _inventory_records.with_addresses(
-        inventory, directory=directory, further=arguments["addresses"]
+        inventory, directory=directory, from_this_run=arguments["addresses"]
     )
     state.inventory = inventory
     state.problems += [*group_problems, *address_problems, *replacement_problems, *expulsion_problems]
@@ -497,6 +505,7 @@ def _check_addresses_are_known(state: _CheckState) -> None:
         return
     problems = list(_host_checks.check_addresses_are_known(state.inventory))
     state.has_unknown_addresses = bool(problems)
+    # After a provisional check, the cluster records may still supply these addresses.
     if not state.arguments["provisional"]:
         state.problems += problems
 
@@ -509,7 +518,8 @@ def _check_inventory(state: _CheckState) -> None:
     state.problems += _topology.find_problems(inventory)
     state.problems += _flag_checks.find_problems(inventory)
     state.problems += _cloud_names.find_problems(inventory)
-    # Only site and upgrade add hosts. A cluster that has such a host already still needs the other playbooks.
+    # Only site and upgrade have a name, and only they add hosts. A cluster that already has a host with such a
+    # problem still needs the other playbooks.
     if state.playbook.name:
         state.problems += _host_values.find_problems(inventory)
     extra_names = _ansible.get_extra_variable_names(state.task_vars["hostvars"])

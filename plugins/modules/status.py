@@ -42,7 +42,7 @@ options:
     default: 365
   checksum_file:
     description:
-      - The checksum file of the cluster. The report names newer patches that it has.
+      - The checksum file of the cluster. The report names the newer patch releases that are pinned in it.
     type: path
   coredns:
     description:
@@ -55,7 +55,7 @@ options:
     type: path
   drill_days:
     description:
-      - Days after which the last passed drill is too old. V(0) means never.
+      - Days after which the last successful test restore, by the playbook C(drill), is too old. V(0) means never.
     type: int
     default: 30
   join_groups:
@@ -96,7 +96,7 @@ again:
   returned: success
   type: bool
 begun:
-  description: Time of the first report, in seconds since the epoch.
+  description: When the wait began, in seconds since the epoch.
   returned: success
   type: float
 report:

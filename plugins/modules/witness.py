@@ -13,7 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - The task loops over the hosts that may be witnesses, and is delegated to each. A host is asked only if the answers so far leave a question open.
     In a healthy cluster that is one master, and one member if etcd has hosts of its own.
-  - The last call decides. It fails if the inventory lacks masters or members, if C(pki) is older than the cluster, or if a token of a pool is.
+  - The last call decides. It fails if the inventory lacks masters or members, if C(pki) is older than the cluster, or if a pool's token is outdated.
   - Nothing that a host returns becomes a key or a CA. It can make the run stop, and it tells the versions of a cluster that has no record of them.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
@@ -54,7 +54,7 @@ options:
     default: false
   provisional:
     description:
-      - Whether the run computes its topology again if its records were outdated. Nobody is asked before.
+      - Whether to skip the check if the topology has to be computed again, because the records of the control node were outdated.
     type: bool
     default: false
   purpose:
@@ -78,7 +78,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Check the checkout against the cluster
+- name: Check the inventory and the keys against the cluster
   quorate.kubernetes.witness:
     host: "{{ item }}"
   delegate_to: "{{ item }}"
@@ -97,7 +97,6 @@ enough:
 """
 
 import hashlib
-from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
@@ -106,6 +105,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _c
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._witness import _peers_observe, _versions
+from ansible_collections.quorate.kubernetes.plugins.module_utils._witness._question import Question
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "question": {"type": "dict", "default": {}},
@@ -128,8 +128,8 @@ MAX_FILE_BYTES = 2**20
 LIST_SECONDS = 30
 
 
-def build_report(question: Mapping[str, Any]) -> dict[str, Any]:
-    """Answer a question of C(plugin_utils/_witness/_host_report.py).
+def build_report(question: Question) -> dict[str, Any]:
+    """Report the host's peers, certificates and versions. C(plugin_utils/_witness/_host_report.py) reads the result.
 
     Of files with secrets, the answer has only digests and the names of keys.
     """

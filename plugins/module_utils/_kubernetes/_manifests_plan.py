@@ -171,7 +171,7 @@ def plan_present(
         wanted: the object as given.
         live: the current object; None if it does not exist.
         result: the result of a dry run. None if that was not possible, because this run still has to create something
-            that the object needs.
+            that the object needs, or because a webhook does not support dry runs.
         manager: the field manager.
     """
     name = identify(wanted)

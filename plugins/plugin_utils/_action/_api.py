@@ -118,7 +118,7 @@ class ApiAction(_host_action.HostAction):
             )
         return _authority.AuthorityStore(directory, self._setting("pki_passphrase", task_vars))
 
-    def public_arguments(self) -> dict[str, Any]:
+    def get_host_arguments(self) -> dict[str, Any]:
         """Return the arguments of the task, without those that must stay on the control node."""
         private_names = ("pki_directory", "pki_passphrase")
         return {name: value for name, value in self._task.args.items() if name not in private_names}
@@ -182,7 +182,7 @@ class InfoAction(ApiAction):
 
     def arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Build the arguments that the module gets on the host."""
-        return {**self.public_arguments(), "identity": self.identity(task_vars)}
+        return {**self.get_host_arguments(), "identity": self.identity(task_vars)}
 
 
 def merge_wait_status(first: Result, latest: Result) -> Result:

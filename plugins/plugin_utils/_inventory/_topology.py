@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: derives the topology of the cluster from the inventory."""
+"""Private to quorate.kubernetes: derives the topology of the cluster from the inventory.
+
+plugin_utils/_cluster_topology.py explains each field.
+"""
 
 from __future__ import annotations
 

@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._mod
 )
 
 _BYTE_ORDER_MARKS = {codecs.BOM_UTF8: "UTF-8", codecs.BOM_UTF16_LE: "UTF-16LE", codecs.BOM_UTF16_BE: "UTF-16BE"}
+# kubectl looks for the opening brace in the first 4096 bytes.
 _JSON_START = re.compile(r"\s{0,4095}\{")
 _JSON_SPACE = re.compile(r"[ \t\r\n]*")
 _REST_OF_LINE = re.compile(r"[^\S\n]*\n?")
@@ -92,7 +93,7 @@ def _reject_constant(_word: str) -> None:
 def _parse_json(text: str) -> Generator[DocumentOrError, None, int]:
     """Yield the values of a JSON stream, and return the position where YAML begins.
 
-    YAML may look like JSON at first, but not for two values.
+    YAML may look like JSON at first. So invalid JSON is read as YAML, unless two values were valid before it.
     """
     decoder = json.JSONDecoder(
         parse_int=_parse_json_number, parse_float=_parse_json_number, parse_constant=_reject_constant
@@ -136,8 +137,8 @@ def _parse_json(text: str) -> Generator[DocumentOrError, None, int]:
 def _parse_yaml(text: str, *, line: int, is_file: bool) -> Iterator[DocumentOrError]:
     """Yield the documents of a YAML stream.
 
-    Documents are split by lines, before any YAML is parsed. The last line always gets an end, which the lookup file
-    removes.
+    Documents are split by lines, before any YAML is parsed. A missing final newline is added, because the lookup
+    C(file) strips it.
     """
     text = text.replace("\r\n", "\n").removesuffix("\n") + "\n"
     aliases = _yaml.AliasBudget()

@@ -31,15 +31,15 @@ IN_THIS_RUN = "now"
 
 
 def with_replacements(
-    inventory: Inventory, *, directory: str, further: Mapping[str, str]
+    inventory: Inventory, *, directory: str, from_this_run: Mapping[str, str]
 ) -> tuple[Inventory, list[Problem]]:
-    """Add the recorded replacements of etcd members to the inventory, and the C(further) ones of this run."""
+    """Add the recorded replacements of etcd members to the inventory, and those of this run."""
     try:
         replacements = _replacement.parse(_files.read(directory, _replacement.FILE))
     except (_local.LocalError, _record.RecordError) as error:
         remedy = f"Correct the file, or restore the one that the playbook heal wrote: {directory}"
         return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
-    for member, spare in further.items():
+    for member, spare in from_this_run.items():
         replacements.append(_replacement.Replacement(str(member), str(spare), IN_THIS_RUN))
     return dataclasses.replace(inventory, replacements=tuple(replacements)), []
 
@@ -53,8 +53,10 @@ def forget_replacements(inventory: Inventory, *, directory: str) -> None:
         _files.write(directory, _replacement.FILE, _replacement.render(remaining, settled=settled))
 
 
-def with_expulsions(inventory: Inventory, *, directory: str, further: Iterable[str]) -> tuple[Inventory, list[Problem]]:
-    """Add the recorded expelled hosts to the inventory, and the C(further) ones of this run."""
+def with_expulsions(
+    inventory: Inventory, *, directory: str, from_this_run: Iterable[str]
+) -> tuple[Inventory, list[Problem]]:
+    """Add the recorded expelled hosts to the inventory, and those of this run."""
     try:
         recorded = read_expulsions(directory)
     except (_local.LocalError, _record.RecordError) as error:
@@ -63,7 +65,7 @@ def with_expulsions(inventory: Inventory, *, directory: str, further: Iterable[s
     now = time.time()
     expulsions = list(_expulsion.select_unexpired(recorded, now=now))
     already_expelled = {expulsion.host for expulsion in expulsions}
-    hosts_by_node = {to_node_name(name.strip()): name.strip() for name in further}
+    hosts_by_node = {to_node_name(name.strip()): name.strip() for name in from_this_run}
     for node, host in hosts_by_node.items():
         if node not in already_expelled:
             days = inventory.get_variable(host, "pki_certificate_days", 0)
@@ -92,15 +94,15 @@ def add_expulsions(expulsions: Iterable[_expulsion.Expulsion], *, directory: str
 
 
 def with_addresses(
-    inventory: Inventory, *, directory: str, further: Mapping[str, str]
+    inventory: Inventory, *, directory: str, from_this_run: Mapping[str, str]
 ) -> tuple[Inventory, list[Problem]]:
-    """Add the recorded addresses to the inventory, and the C(further) ones that this run has found."""
+    """Add the recorded addresses to the inventory, and those that this run has found."""
     try:
         recorded = _addresses.parse(_files.read(directory, _addresses.FILE))
     except (_local.LocalError, _record.RecordError) as error:
         remedy = f"Correct the file, or delete it and run site: {directory}"
         return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
-    return dataclasses.replace(inventory, found_addresses={**recorded, **further}), []
+    return dataclasses.replace(inventory, found_addresses={**recorded, **from_this_run}), []
 
 
 def record_addresses(inventory: Inventory, *, directory: str) -> None:

@@ -32,7 +32,7 @@ class Memory:
         with_records: The hosts that have returned a document with a valid signature.
         unverified: The hosts that have returned another document.
         silent: The hosts that have not answered, each with the reason.
-        is_outdated: Whether records have changed since the topology was computed.
+        is_outdated: Whether the topology has to be computed again, because it lacks addresses or records have changed.
         pki: The CAs and keys in pki_directory.
         reports: What hosts have answered to the module witness.
         validated_run: The ID of the claim under which the checkout was validated.

@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import DeclaredVariables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _program_settings
 
-TEMPLATE = "_template"
+TEMPLATE_SUFFIX = "_template"
 UNIT_TEMPLATES = "node_unit_templates"
 HOOKS = "cluster_hooks"
 BUNDLE = "artifacts_bundle"
@@ -34,7 +34,7 @@ RUNTIME = (
     "container_runtime_proxy",
     "container_runtime_classes",
 )
-IMAGE_IMPORTS = "container_runtime_images_unit_template"
+IMAGE_UNIT_TEMPLATE_VARIABLE = "container_runtime_images_unit_template"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -166,7 +166,7 @@ def _imports_archives(settings: InventorySettings, host: str) -> bool:
     host_values = settings.values[host]
     has_local_source = host_values.get(BUNDLE) or host_values.get("artifacts_source") == "directory"
     images = host_values.get("artifacts_images", "archives" if has_local_source else "registry")
-    return images == "archives" and IMAGE_IMPORTS not in host_values
+    return images == "archives" and IMAGE_UNIT_TEMPLATE_VARIABLE not in host_values
 
 
 def _check_encrypted_resources(resources: list[str]) -> str:
@@ -222,7 +222,7 @@ def _check_hooks(settings: InventorySettings, tasks_problem: Callable[[str], str
 def _check_templates(settings: InventorySettings, has_template: Callable[[str], bool]) -> Iterator[Problem]:
     exists: dict[str, bool] = {}
     for host, values in settings.values.items():
-        templates = {name: value for name, value in values.items() if name.endswith(TEMPLATE)}
+        templates = {name: value for name, value in values.items() if name.endswith(TEMPLATE_SUFFIX)}
         for unit, path in values.get(UNIT_TEMPLATES, {}).items():
             templates[f"{UNIT_TEMPLATES}.{unit}"] = path
         for name, value in templates.items():

@@ -18,6 +18,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import RECORD as ADOPTION
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
+from ansible_collections.quorate.kubernetes.plugins.module_utils._witness._question import Question
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import FIXED_SETTINGS
@@ -132,7 +133,7 @@ class HostReport:
         return self.masters is not None and self.masters.is_current
 
 
-def build_question(topology: Topology, *, all_nodes: bool = False) -> dict[str, Any]:
+def build_question(topology: Topology, *, all_nodes: bool = False) -> Question:
     """Return the option C(question) of the module witness: the files to read, and the peers to expect."""
     hosts = topology["hosts"]
     binary_directory = os.path.dirname(os.path.dirname(topology["binaries"]["kubernetes"]))
