@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+import itertools
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
@@ -73,11 +75,18 @@ def group_symptoms(
     )
     groups: dict[Hashable, list[Symptom]] = {}
     for symptom in ordered:
-        group_key: Hashable = (symptom.is_serious, key(symptom))
-        if group_key not in groups and len(groups) >= MAX_GROUPS:
-            group_key = "surplus"
-        groups.setdefault(group_key, []).append(symptom)
-    return list(groups.values())
+        groups.setdefault((symptom.is_serious, key(symptom)), []).append(symptom)
+    all_groups = list(groups.values())
+    surplus = all_groups[MAX_GROUPS:]
+    if len(surplus) < 2:
+        return all_groups
+    return [*all_groups[:MAX_GROUPS], _merge_groups(surplus)]
+
+
+def _merge_groups(groups: Iterable[list[Symptom]]) -> list[Symptom]:
+    """Make one group of several. A finding shows only the first cause, so this says that there are others."""
+    first, *others = itertools.chain.from_iterable(groups)
+    return [dataclasses.replace(first, cause=f"{first.cause}, and other causes"), *others]
 
 
 def format_subjects(group: Iterable[Symptom]) -> str:

@@ -132,6 +132,13 @@ def test_thousands_of_symptoms_are_few_findings():
     assert len(checks({"sandboxes": different})) == _symptoms.MAX_GROUPS + 1
 
 
+@pytest.mark.parametrize(("surplus", "is_marked"), [(1, False), (2, True)])
+def test_last_finding_does_not_give_one_cause_for_several(surplus, is_marked):
+    symptoms = [dataclasses.replace(SANDBOX, cause="x" * number) for number in range(_symptoms.MAX_GROUPS + surplus)]
+    last = _symptoms.group_symptoms(symptoms)[-1]
+    assert (len(last), "other causes" in last[0].cause) == (surplus, is_marked)
+
+
 @pytest.mark.parametrize("value", ["--token=$(id); <script>\x1b[2J\n{0}", 1e18, ["x"], None])
 def test_symptoms_are_not_trusted(value):
     symptom = {one.name: value for one in dataclasses.fields(Symptom)}
