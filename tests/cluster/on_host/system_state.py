@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import pwd
+import shutil
 import subprocess
 import sys
 
@@ -16,6 +17,11 @@ IPTABLES_TABLES = {
 
 def output_lines(*command: str) -> list[str]:
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
+
+
+def read_firewall(tool: str, *arguments: str) -> list[str]:
+    """A minimal host has no firewall tools before the first run."""
+    return output_lines(tool, *arguments) if shutil.which(tool) else []
 
 
 def programs() -> list[str]:
@@ -35,7 +41,7 @@ def units() -> list[str]:
 
 with open("/proc/mounts", encoding="utf-8") as file:
     mounts = [line.split()[1] for line in file]
-saved = output_lines("iptables-save") + output_lines("ip6tables-save")
+saved = read_firewall("iptables-save") + read_firewall("ip6tables-save")
 
 json.dump(
     {
@@ -47,7 +53,7 @@ json.dump(
         # Rules and custom chains. Built-in chains have a policy instead of "-".
         "rules": [line for line in saved if line.startswith("-A") or (line.startswith(":") and line.split()[1] == "-")],
         "tables": sorted(
-            {line for line in output_lines("nft", "list", "tables") if line.startswith("table ")} - IPTABLES_TABLES
+            {line for line in read_firewall("nft", "list", "tables") if line.startswith("table ")} - IPTABLES_TABLES
         ),
         "programs": programs(),
         "listeners": sorted(line.split()[3] for line in output_lines("ss", "-Hltn")),
