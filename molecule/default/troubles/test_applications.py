@@ -97,9 +97,9 @@ def test_node_under_pressure_is_named(inventory, api, kubectl, variables, tmp_pa
         return "node.kubernetes.io/memory-pressure" in json.dumps(api.get("/api/v1/nodes/w2")["spec"])
 
     config = variables["w2"]["workers_kubelet_config"]
-    tight = {
-        "workers_kubelet_config": {**config, "evictionHard": {**config["evictionHard"], "memory.available": "99.99%"}}
-    }
+    thresholds = {**config["evictionHard"], "memory.available": "99.99%"}
+    # kubelet does not start if the threshold and the reserved memory together exceed the capacity.
+    tight = {"workers_kubelet_config": {**config, "evictionHard": thresholds, "kubeReserved": {"memory": "0"}}}
     try:
         assert_ok(run_playbook("site", "--limit=w2", f"--extra-vars={json.dumps(tight)}", inventory=inventory))
         wait_until("the taint", is_tainted, within=60)
