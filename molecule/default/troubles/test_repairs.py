@@ -55,7 +55,7 @@ def pod(api, kubectl, hosts):
         kubectl("wait", "--namespace=kube-system", "--for=condition=Ready", "pod/with-volumes", "--timeout=60s")
         yield api.get(POD)
     finally:
-        kubectl("delete", "--namespace=kube-system", "pod/with-volumes", "--wait=false")
+        kubectl("delete", "--namespace=kube-system", "pod/with-volumes", "--timeout=60s")
         run_command(hosts["m2"], f"rm -rf {DATA}/volume")
 
 
