@@ -156,15 +156,15 @@ class ActionModule(_api.ApiAction):
                 "executions": 0,
             }
         secret_arguments = {"identity": identity, "documents": json.dumps(objects)}
-        get_host_arguments = {
+        host_arguments = {
             key: value for key, value in self.get_host_arguments().items() if key not in CONTROL_NODE_OPTIONS
         }
-        if get_host_arguments.get("replace"):
+        if host_arguments.get("replace"):
             # Only site and upgrade have a name. An adoption, for example, must not delete what kubeadm has created.
-            get_host_arguments["replace"] = bool(_run_plan.load().cluster.playbook.name)
+            host_arguments["replace"] = bool(_run_plan.load().cluster.playbook.name)
         timeout = float(arguments.get("wait_timeout", 300))
         return self.poll(
-            {**get_host_arguments, **secret_arguments},
+            {**host_arguments, **secret_arguments},
             task_vars=task_vars,
             timeout=timeout,
             merge=_api.merge_wait_status,
