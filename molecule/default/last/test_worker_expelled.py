@@ -101,13 +101,13 @@ def test_expelled_worker_cannot_join_again(
     inventory: Path,
     api: Api,
     group_hosts: Callable[[str], list[str]],
-    tmp_path: Path,
+    final_inventory: Path,
 ) -> None:
     refused_run = run_playbook("site", inventory=inventory)
     assert refused_run.code != 0
     assert f"host {compromised}: it was expelled" in refused_run.flat_output, refused_run.last_lines
     remaining_inventory = inventories.inventory_with_groups(
-        inventory, tmp_path / "inventory", {"workers": [name for name in group_hosts("workers") if name != compromised]}
+        inventory, final_inventory, {"workers": [name for name in group_hosts("workers") if name != compromised]}
     )
     assert_ok(run_playbook("site", inventory=remaining_inventory))
     assert_unchanged(assert_ok(run_playbook("site", inventory=remaining_inventory)))

@@ -16,6 +16,7 @@ from testinfra.host import Host
 from lab.inventory import MACHINES
 from tests.cluster.diagnosis import unpack
 from tests.cluster.hosts import run_parallel
+from tests.cluster.inventory import list_hosts
 from tests.cluster.lab_command import ROOT
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.secrets import TEST_SECRET, control_node_secrets, host_secrets, search_files, search_patterns
@@ -83,8 +84,10 @@ def test_diagnosis_has_no_secret(
     """It comes before the search in the output of runs, so that this includes its run."""
     if os.environ.get("QUORATE_TEST_SHORT") and inventory.parent.name != "together":
         pytest.skip("make test searches the archive of the scenario with the most secrets")
-    settings = json.dumps({"diagnose_hosts": [*addresses], "diagnose_directory": str(tmp_path)})
-    current = final_inventory if final_inventory.exists() else inventory
+    current, names = inventory, list(addresses)
+    if final_inventory.exists():
+        current, names = final_inventory, list_hosts(final_inventory)
+    settings = json.dumps({"diagnose_hosts": names, "diagnose_directory": str(tmp_path)})
     run = run_playbook("diagnose", f"--extra-vars={settings}", inventory=current)
     if "No host has been contacted" in run.flat_output and "diagnose_" not in run.flat_output:
         pytest.skip("the scenario has left an inventory that every playbook refuses")
