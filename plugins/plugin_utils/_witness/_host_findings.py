@@ -22,6 +22,7 @@ UPDATE_INVENTORY = (
     "Update the inventory. To work on some hosts only, use --limit: "
     "in AWX, slices and disabled hosts make a smaller inventory"
 )
+TURN_OFF_SLICING = "Set Job Slicing to 1. If it is not a slice, give the workflow another name"
 
 
 def check_peers(
@@ -149,19 +150,22 @@ def check_nodes(topology: Topology, reports: Sequence[HostReport], *, lost: Coll
         )
 
 
-def check_nodes_are_listed(topology: Topology, reports: Sequence[HostReport]) -> Iterator[Finding]:
+def check_nodes_are_listed(topology: Topology, reports: Sequence[HostReport], *, is_slice: bool) -> Iterator[Finding]:
     """Report that API servers answer, but none has listed the nodes.
 
     A cluster without a working API server is not refused, because the run may be its repair.
     """
     masters = [report for report in reports if report.host in topology["masters"] and report.has_reached_api]
-    if masters and all(master.nodes is None for master in masters):
-        yield Finding(
-            Kind.NO_WITNESS,
-            f"Listing the nodes failed on {show_hosts([master.host for master in masters])}, "
-            "so the run cannot confirm that the inventory has all of them",
-            "Check the API servers with the playbook status, and run again",
-        )
+    if not masters or any(master.nodes is not None for master in masters):
+        return
+    what = (
+        f"Listing the nodes failed on {show_hosts([master.host for master in masters])}, "
+        "so the run cannot confirm that the inventory has all of them"
+    )
+    if is_slice:
+        yield Finding(Kind.SLICE, f"{what}. This AWX job looks like a slice", TURN_OFF_SLICING)
+    else:
+        yield Finding(Kind.NO_WITNESS, what, "Check the API servers with the playbook status, and run again")
 
 
 def _find_missing_nodes(topology: Topology, reports: Sequence[HostReport], *, gone: Collection[str]) -> set[str]:

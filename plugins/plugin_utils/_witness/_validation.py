@@ -51,7 +51,7 @@ SLICED_NEW_CLUSTER = Finding(
     Kind.SLICE,
     "This AWX job looks like a slice, because its workflow has the name of its job template. "
     "Each slice would build a cluster of its own",
-    "Set Job Slicing to 1. If it is not a slice, give the workflow another name",
+    _host_findings.TURN_OFF_SLICING,
 )
 
 
@@ -251,7 +251,7 @@ class CheckoutValidation:
             gone = [*self.lost, *self.leaving]
             yield from _host_findings.check_awx_job(self.topology, trusted, gone=gone, is_slice=self.is_slice)
         if self.needs_nodes or self.is_slice:
-            yield from _host_findings.check_nodes_are_listed(self.topology, trusted)
+            yield from _host_findings.check_nodes_are_listed(self.topology, trusted, is_slice=self.is_slice)
         unreachable = {report.host for report in self.reports if report.error}
         unreachable.update(self.silent)
         yield from _host_findings.check_addresses(self.topology, trusted, unreachable=sorted(unreachable))

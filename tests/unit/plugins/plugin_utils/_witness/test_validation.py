@@ -111,7 +111,7 @@ def test_next_master_is_asked_if_one_cannot_list_the_nodes(world):
     ("has_api", "options", "refusals"),
     [
         pytest.param(True, {}, [Kind.NO_WITNESS], id="rotation"),
-        pytest.param(True, {"needs_nodes": False, "is_slice": True}, [Kind.NO_WITNESS], id="slice of an AWX job"),
+        pytest.param(True, {"needs_nodes": False, "is_slice": True}, [Kind.SLICE], id="slice of an AWX job"),
         pytest.param(True, {"needs_nodes": False}, [], id="whole AWX job"),
         pytest.param(False, {}, [], id="rotation that has to start the API servers"),
     ],
@@ -119,6 +119,12 @@ def test_next_master_is_asked_if_one_cannot_list_the_nodes(world):
 def test_failed_list_of_nodes_does_not_count_as_an_empty_one(world, has_api, options, refusals):
     master = {**world["master"], "masters": peers(is_current=has_api), "nodes": None}
     assert refused(validate(dict.fromkeys(MASTERS, master), world["keys"], **options)) == refusals
+
+
+def test_slice_cannot_restore_or_reset_without_a_list_of_nodes(world):
+    master = {**world["master"], "masters": peers(is_current=True), "nodes": None}
+    validation = validate(dict.fromkeys(MASTERS, master), world["keys"], needs_nodes=False, is_slice=True)
+    assert stopped(validation) == ["change", "reset", "restore"]
 
 
 def test_external_etcd_adds_one_member(world):
