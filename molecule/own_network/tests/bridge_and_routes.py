@@ -1,4 +1,7 @@
-"""A small CNI: a bridge on each node, and routes to the others. It also serves the Service of the API, in place of kube-proxy."""
+"""A small CNI: a bridge on each node, and routes to the others.
+
+It also serves the Services of the API and of DNS, in place of kube-proxy.
+"""
 
 from __future__ import annotations
 
@@ -15,14 +18,18 @@ RULES = """
 table ip routed
 flush table ip routed
 table ip routed {
-    chain services { type nat hook prerouting priority dstnat; ip daddr 10.96.0.1 tcp dport 443 dnat to 192.168.77.11:6443; }
+    chain services { ip daddr 10.96.0.1 tcp dport 443 dnat to 192.168.77.11:6443; }
+    chain from_pods { type nat hook prerouting priority -100; jump services; }
+    chain from_host { type nat hook output priority -100; jump services; }
+    chain hairpin { type nat hook postrouting priority 100; ct status dnat ct original ip daddr 10.96.0.10 masquerade; }
 }
 """
+DNS_ENDPOINTS = "/apis/discovery.k8s.io/v1/endpointslices?labelSelector=kubernetes.io/service-name=kube-dns"
 
 
-def nodes():
+def list_objects(path):
     request = urllib.request.Request(
-        "https://127.0.0.1:7443/api/v1/nodes", headers={"Authorization": f"Bearer {(ACCOUNT / 'token').read_text()}"}
+        f"https://127.0.0.1:7443{path}", headers={"Authorization": f"Bearer {(ACCOUNT / 'token').read_text()}"}
     )
     with urllib.request.urlopen(  # noqa: S310
         request, context=ssl.create_default_context(cafile=ACCOUNT / "ca.crt"), timeout=5
@@ -49,12 +56,20 @@ def connect(node):
         path.write_text(text)
 
 
+def build_dns_rule():
+    for endpoint_slice in list_objects(DNS_ENDPOINTS):
+        for endpoint in endpoint_slice["endpoints"] or []:
+            if endpoint["conditions"]["ready"]:
+                return f"add rule ip routed services ip daddr 10.96.0.10 dnat to {endpoint['addresses'][0]}\n"
+    return ""
+
+
 if __name__ == "__main__":
-    subprocess.run(["nft", "-f", "-"], input=RULES, text=True, check=True)
     while True:
         try:
-            for one in nodes():
-                connect(one)
+            subprocess.run(["nft", "-f", "-"], input=RULES + build_dns_rule(), text=True, check=True)
+            for node in list_objects("/api/v1/nodes"):
+                connect(node)
         except (KeyError, OSError) as error:
             print(repr(error), flush=True)
         time.sleep(1)
