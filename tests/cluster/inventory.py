@@ -27,9 +27,3 @@ def inventory_with_groups(inventory: Path, folder: Path, groups: Mapping[str, li
     hosts = {group: {"hosts": {name: variables.get(name) for name in names}} for group, names in new_groups.items()}
     (folder / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
     return folder
-
-
-def list_hosts(inventory: Path) -> list[str]:
-    """Return the hosts of all groups of an inventory that `inventory_with_groups` has written."""
-    groups = yaml.safe_load((inventory / "hosts.yml").read_text(encoding="utf-8"))
-    return sorted({name for group in groups.values() for name in group["hosts"]})

@@ -14,9 +14,9 @@ import pytest
 from testinfra.host import Host
 
 from lab.inventory import MACHINES
+from lab.inventory import read as read_hosts
 from tests.cluster.diagnosis import unpack
 from tests.cluster.hosts import run_parallel
-from tests.cluster.inventory import list_hosts
 from tests.cluster.lab_command import ROOT
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.secrets import TEST_SECRET, control_node_secrets, host_secrets, search_files, search_patterns
@@ -86,7 +86,8 @@ def test_diagnosis_has_no_secret(
         pytest.skip("make test searches the archive of the scenario with the most secrets")
     current, names = inventory, list(addresses)
     if final_inventory.exists():
-        current, names = final_inventory, list_hosts(final_inventory)
+        current = final_inventory
+        names = [host.name for host in read_hosts(final_inventory / "hosts.yml")]
     settings = json.dumps({"diagnose_hosts": names, "diagnose_directory": str(tmp_path)})
     run = run_playbook("diagnose", f"--extra-vars={settings}", inventory=current)
     if "No host has been contacted" in run.flat_output and "diagnose_" not in run.flat_output:
