@@ -6,10 +6,10 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _encryption,
     _objects,
-    _protobuf,
     _snapshot,
 )
 

@@ -12,6 +12,7 @@ import os
 from collections.abc import Iterable
 from typing import Any, Optional
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
 # Bytes to read of each file. Both IDs are at its start.
@@ -25,10 +26,6 @@ TYPE_FIELD = 1
 DATA_FIELD = 3
 _MEMBER_FIELD = 1
 _CLUSTER_FIELD = 2
-
-# Protobuf wire types.
-_VARINT = 0
-_BYTES = 2
 
 
 def list_files(directory: str) -> list[str]:
@@ -83,33 +80,9 @@ def parse_length_field(field: bytes) -> tuple[int, int]:
 
 def parse_protobuf(message: Any) -> Optional[dict[int, Any]]:
     """Return the values of a message by field number, or None if it is damaged."""
-    fields: dict[int, Any] = {}
-    position = 0
-    try:
-        while position < len(message):
-            tag, position = _read_varint(message, position)
-            value, position = _read_varint(message, position)
-            number, wire_type = divmod(tag, 8)
-            if wire_type == _VARINT:
-                fields[number] = value
-            elif wire_type == _BYTES:
-                fields[number] = message[position : position + value]
-                position += value
-            else:
-                return None
-    except (IndexError, TypeError):
+    if not isinstance(message, bytes):
         return None
-    return fields
-
-
-def _read_varint(message: bytes, position: int) -> tuple[int, int]:
-    """Return the integer at a position, and the position after it."""
-    value = 0
-    shift = 0
-    while True:
-        byte = message[position]
-        value |= (byte & 0x7F) << shift
-        position += 1
-        shift += 7
-        if byte < 0x80:
-            return value, position
+    try:
+        return dict(_protobuf.parse_fields(message))
+    except _protobuf.ProtobufError:
+        return None

@@ -15,8 +15,8 @@ import json
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log
-from ansible_collections.quorate.kubernetes.plugins.module_utils._varint import encode_varint
 
 # Types of records.
 _ENTRY = 2
@@ -162,10 +162,4 @@ def _frame(message: bytes) -> bytes:
 
 
 def _encode(fields: Mapping[int, int | bytes]) -> bytes:
-    message = b""
-    for number, value in fields.items():
-        if isinstance(value, bytes):
-            message += encode_varint(number << 3 | 2) + encode_varint(len(value)) + value
-        else:
-            message += encode_varint(number << 3) + encode_varint(value)
-    return message
+    return _protobuf.encode_message(fields.items())

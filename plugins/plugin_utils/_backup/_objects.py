@@ -12,8 +12,7 @@ from __future__ import annotations
 import ipaddress
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _protobuf
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf, _version
 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 

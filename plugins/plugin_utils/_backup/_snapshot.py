@@ -23,8 +23,9 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _bolt, _encryption, _protobuf
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _bolt, _encryption
 
 RECORDS_BUCKET = b"key"
 """The bucket with the records."""

@@ -8,7 +8,8 @@ from __future__ import annotations
 import dataclasses
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _protobuf, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
 
 _ALARM_MEMBER_FIELD = 1
 _ALARM_KIND_FIELD = 2

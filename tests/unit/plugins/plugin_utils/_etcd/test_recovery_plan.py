@@ -7,7 +7,8 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _protobuf, _snapshot, _survivors
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot, _survivors
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
 
 OLD, NEW = "a" * 16, "b" * 16

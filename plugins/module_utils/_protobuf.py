@@ -3,16 +3,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: reads and writes messages of Protocol Buffers without their schema.
 
-etcd and Kubernetes store them.
+etcd and Kubernetes store them. The client of gRPC has its own codec, because it is a part of the agent of pools:
+a change of its code gives each pool a new revision.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from typing import Union
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._varint import encode_varint
 
-Field = tuple[int, int | bytes]
+Field = tuple[int, Union[int, bytes]]
 """The number of a field, and its value. Text and nested messages are bytes."""
 
 # Wire types. A tag has the wire type in its lowest three bits, and the number of the field above them.
