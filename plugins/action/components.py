@@ -55,7 +55,7 @@ def _note_changes(
             content=dataclasses.asdict(component),
             reason="; ".join(texts[name] for texts in (reasons, repairs) if name in texts),
             downtime=downtimes.get(name, ()) if action == _plan.RESTART else (),
-            serves=causes,
+            implied_by=causes,
         )
 
 

@@ -140,7 +140,7 @@ def _note_changes(
             action=action,
             details=pool_nodes,
             host=_journal.CLUSTER,
-            serves=_implied_changes.find_served_by_pool_nodes(topology),
+            implied_by=_implied_changes.find_causes_for_pool_nodes(topology),
         )
 
 

@@ -22,7 +22,7 @@ def _merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:
 
 
 class ActionModule(_api.ApiAction):
-    """Run the module until the agents of the nodes have followed the release."""
+    """Run the module until the agents have applied the revision, or have reset their machines."""
 
     GROUP = _api.NODE_OPERATORS
 
@@ -36,13 +36,13 @@ class ActionModule(_api.ApiAction):
         )
         if result.get("changed"):
             action = "reset" if arguments.get("state") == "absent" else "update"
-            serves = _implied_changes.find_served_by_pool_nodes(_cluster_topology.find_topology(task_vars))
+            implied_by = _implied_changes.find_causes_for_pool_nodes(_cluster_topology.find_topology(task_vars))
             self.notes.add(
                 kind="pools",
                 name="nodes",
                 action=action,
                 details=arguments["names"],
                 host=_journal.CLUSTER,
-                serves=serves,
+                implied_by=implied_by,
             )
         return result

@@ -49,7 +49,7 @@ def describe_outdated_pods(nodes: Mapping[str, _model.Node]) -> list[str]:
 
 
 def describe_pending(node: _model.Node, release: str) -> str:
-    """Return what a run still waits for after a release, or an empty string if the node has followed it."""
+    """Return what a run still waits for after a release, or an empty string if the agent has finished."""
     is_applied = _model.get_annotation(node, _model.REVISION) == release
     if release == _model.LEAVE:
         return "" if is_applied else "its agent has not reset the machine"

@@ -150,7 +150,7 @@ class Action(ActionBase):
             content=self._task.args,
             details=plan[:MAX_DETAILS] if isinstance(plan, list) else (),
             host=host,
-            serves=_implied_changes.find_served_by_module(task.module, self._task.args, host=task.host),
+            implied_by=_implied_changes.find_causes_for_module(task.module, self._task.args, host=task.host),
         )
 
 

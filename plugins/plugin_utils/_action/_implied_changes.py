@@ -3,9 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: says which changes are implied by a planned change.
 
-Some modules cannot run in the preview. For example, etcd_member only runs while a member joins. Its change "serves" the
-planned change of that member, and is approved with it. A module that is not named here serves none, so its own change
-has to be in the preview.
+Some modules cannot run in the preview. For example, etcd_member only runs while a member joins. The planned change of
+that member implies its change, so an approved plan covers both. The change of any other module has to be in the preview.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ PODS = ("node", "pods")
 """Kind and name of draining a node, ending its pods, and uncordoning it."""
 
 
-def find_served_by_module(module: str, arguments: Mapping[str, Any], *, host: str) -> list[Key]:
+def find_causes_for_module(module: str, arguments: Mapping[str, Any], *, host: str) -> list[Key]:
     """Return the planned changes that imply a change by this module, which may also be one of ansible.builtin."""
     if module in ("etcd_member", "etcd_quorum", "etcd_version"):
         return [
@@ -41,7 +40,7 @@ def find_served_by_module(module: str, arguments: Mapping[str, Any], *, host: st
     return []
 
 
-def find_served_by_pool_nodes(topology: Topology | None) -> list[Key]:
+def find_causes_for_pool_nodes(topology: Topology | None) -> list[Key]:
     """Return the planned changes that imply a change of pool nodes.
 
     A machine may join between the preview and the new revision.

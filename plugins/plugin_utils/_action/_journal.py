@@ -83,7 +83,7 @@ class Change:
         details: lines for people, which are not compared.
         reason: why a component restarts.
         downtime: start and length of this restart in seconds, by the clock of the control node. Empty if it is unknown.
-        serves: other changes. If one of them is planned, this one is a part of it.
+        implied_by: other changes. If one of them is planned, this one is a part of it.
         task: the task that has noted it.
     """
 
@@ -95,7 +95,7 @@ class Change:
     details: Sequence[str] = ()
     reason: str = ""
     downtime: Sequence[float] = ()
-    serves: Sequence[Key] = ()
+    implied_by: Sequence[Key] = ()
     task: Task = Task()
 
     @property
@@ -128,7 +128,7 @@ class Notes:
         host: str | None = None,
         reason: str = "",
         downtime: Sequence[float] = (),
-        serves: Iterable[Key] = (),
+        implied_by: Iterable[Key] = (),
     ) -> None:
         """Note a change of the host of the task, or of another one.
 
@@ -144,7 +144,7 @@ class Notes:
             details=[str(line) for line in details],
             reason=reason,
             downtime=downtime,
-            serves=list(serves),
+            implied_by=list(implied_by),
         )
         self.changes.append(change)
 
@@ -168,7 +168,7 @@ def _serialize_change(change: Change) -> dict[str, Any]:
 
 def _parse_change(data: Mapping[str, Any], task: Task) -> Change:
     fields = dict(data)
-    fields["serves"] = [tuple(key) for key in data["serves"]]
+    fields["implied_by"] = [tuple(key) for key in data["implied_by"]]
     return Change(**fields, task=task)
 
 

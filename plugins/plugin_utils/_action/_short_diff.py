@@ -40,7 +40,7 @@ def shorten(diff: Any, notes: _journal.Notes, topology: Topology) -> list[Any]:
 
 
 def _builds_something_new(change: _journal.Change, topology: Topology) -> bool:
-    if change.kind == _journal.TASK and not change.serves:
+    if change.kind == _journal.TASK and not change.implied_by:
         # A change that nobody has described may remove something, as the reset of a host does.
         return False
     if change.host in (_journal.CLUSTER, _journal.CONTROL_NODE):

@@ -196,7 +196,7 @@ def _select_shown_changes(run: Run) -> Iterator[Change]:
             continue
         if change.host in built_hosts and change.kind != "component":
             continue
-        if change.kind == TASK and system_changes.intersection(change.serves):
+        if change.kind == TASK and system_changes.intersection(change.implied_by):
             continue
         if change.name in BOOKKEEPING_TASKS and change.host in changed_hosts:
             continue

@@ -35,7 +35,7 @@ def find_unplanned(changes: Iterable[_journal.Change], planned: Collection[_jour
         # A plan does not claim to show these.
         if change.host == _journal.CONTROL_NODE or change.task.is_hook:
             continue
-        if not any(key in planned for key in (change.key, *change.serves)):
+        if not any(key in planned for key in (change.key, *change.implied_by)):
             unplanned.append(change)
     return unplanned
 

@@ -91,7 +91,7 @@ def task(host, name, **more):
             id="the plan of a local action",
         ),
         pytest.param(
-            [task("w1", "Install", serves=[SYSTEM]), Change(*SYSTEM, "prepare")],
+            [task("w1", "Install", implied_by=[SYSTEM]), Change(*SYSTEM, "prepare")],
             {},
             ["w1: prepare packages and firewall"],
             id="means",
