@@ -67,12 +67,14 @@ waiting:
 """
 
 import dataclasses
+import functools
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model, _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
     _expiring_jobs,
@@ -135,11 +137,9 @@ class AddonRecords:
     def delete(self, deletions: Sequence[Deletion]) -> list[str]:
         for path, uid, step in deletions:
             self._client.delete(path, uid=uid)
-            live = self._client.get(path)
-            while live and live["metadata"]["uid"] == uid:
-                if not self._pause():
-                    return [f"{step.identity}: {_readiness.check_deletion(live).reason}"]
-                live = self._client.get(path)
+            waiting = self._wait(functools.partial(self._explain_deletion, path, uid=uid))
+            if waiting:
+                return [f"{step.identity}: {reason}" for reason in waiting]
         return []
 
     def forget_jobs(self, names: Iterable[ObjectIdentity]) -> None:
@@ -159,12 +159,17 @@ class AddonRecords:
     def await_health(self, text: str) -> list[str]:
         """Wait until the health conditions in the text of a record are met."""
         record = _model.parse_record(text) or _model.AddonRecord()
-        while True:
-            problems = _observe.find_health_problems(self._client, record.health)
-            if not problems:
-                return []
-            if not self._pause():
-                return problems + _refused_pods.explain(self._client, record.namespaces)
+        problems = self._wait(lambda: _observe.find_health_problems(self._client, record.health))
+        if not problems:
+            return []
+        return problems + _refused_pods.explain(self._client, record.namespaces)
+
+    def _explain_deletion(self, path: _client.ApiPath, *, uid: str) -> list[str]:
+        """Return why a deleted object still exists, or nothing if it is gone."""
+        live = self._client.get(path)
+        if live and live["metadata"]["uid"] == uid:
+            return [_readiness.check_deletion(live).reason]
+        return []
 
     def _find_resource(self, name: ObjectIdentity) -> _client.Resource | None:
         """Find the resource of an object in any version of its API. The recorded one may no longer be served."""
@@ -179,10 +184,8 @@ class AddonRecords:
                 return resource
         return None
 
-    def _pause(self) -> bool:
-        """Sleep until the next poll, and return whether there is time left."""
-        time.sleep(POLL_SECONDS)
-        return time.monotonic() < self._deadline
+    def _wait(self, list_pending: Callable[[], list[str]]) -> list[str]:
+        return _polling.wait_for_pending(list_pending, timeout=self._deadline - time.monotonic(), poll=POLL_SECONDS)
 
 
 def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:

@@ -77,11 +77,11 @@ executions:
   type: int
 """
 
-import time
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._adopted_objects import AdoptedObjects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 
 STATES = {
@@ -112,13 +112,10 @@ def main() -> None:
     ensure_state = STATES[module.params["state"]]
     apply = not module.check_mode
     seconds, is_last_attempt = _client.read_wait_part(module.params)
-    deadline = time.monotonic() + seconds
     with module.failing_on(_client.KubernetesError):
         objects = AdoptedObjects(_client.build_module_client(module.params), module.params, apply=apply)
-        waiting = ensure_state(objects)
-        while waiting and apply and time.monotonic() < deadline:
-            time.sleep(POLL_SECONDS)
-            waiting = ensure_state(objects)
+        timeout = seconds if apply else 0
+        waiting = _polling.wait_for_pending(lambda: ensure_state(objects), timeout=timeout, poll=POLL_SECONDS)
 
     result = {
         "changed": bool(objects.changes),

@@ -161,7 +161,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _crash_loops
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _member_plan, _model, _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _polling
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
@@ -196,15 +196,9 @@ class EtcdQuorum:
 
     def wait_until_allowed(self) -> dict[str, Any]:
         """Check until the action is allowed, or the time is over."""
-        result: dict[str, Any] = {}
-
-        def is_allowed() -> bool:
-            nonlocal result
-            result = self._check_once()
-            return bool(result["allowed"])
-
-        _host.wait_until(is_allowed, timeout=self._params["wait"], poll=_client.POLL_SECONDS)
-        return result
+        return _polling.read_until(
+            self._check_once, lambda result: result["allowed"], timeout=self._params["wait"], poll=_client.POLL_SECONDS
+        )
 
     def transfer_leadership(self, *, apply: bool) -> Optional[str]:
         """Move leadership away from a member that may be stopped. Return the name of the new leader, if any."""

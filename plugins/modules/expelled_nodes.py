@@ -107,12 +107,12 @@ executions:
 """
 
 import dataclasses
-import time
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply, _exposure
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
@@ -230,8 +230,10 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     """Wait until all API servers refuse the nodes. Then delete their objects, and return the result of the module."""
     nodes = ExpelledNodes(parameters)
     seconds, is_last_attempt = _client.read_wait_part(parameters)
+    waiting = []
     # In check mode, the API servers were not configured to refuse the nodes.
-    waiting = [] if check_mode else _wait_for_refusal(nodes, seconds)
+    if not check_mode:
+        waiting = _polling.wait_for_pending(nodes.find_accepting_servers, timeout=seconds, poll=POLL_SECONDS)
     if waiting:
         result = {"changed": False, "waiting": waiting}
         if is_last_attempt:
@@ -243,16 +245,6 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
         nodes.delete(objects.values())
     diff = _diff.format_plan(objects)
     return {"changed": bool(objects), "plan": list(objects), "diff": diff, "waiting": [], **nodes.list_exposed()}
-
-
-def _wait_for_refusal(nodes: ExpelledNodes, seconds: float) -> list[str]:
-    """Return the API servers that still accept the nodes when the time is up."""
-    deadline = time.monotonic() + seconds
-    while True:
-        accepting = nodes.find_accepting_servers()
-        if not accepting or time.monotonic() >= deadline:
-            return accepting
-        time.sleep(POLL_SECONDS)
 
 
 def _build_failure(waiting: list[str], seconds: int) -> dict[str, Any]:

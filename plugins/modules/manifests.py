@@ -211,12 +211,11 @@ executions:
 import functools
 import json
 import socket
-import time
 from collections.abc import Collection, Mapping
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
     _crd_changes,
@@ -501,12 +500,12 @@ def wait(
     manifests: Manifests, steps: list[_manifests_plan.ObjectStep], *, timeout: float
 ) -> _manifests_plan.PendingObjects:
     """Wait until nothing is pending, a terminal failure occurs, or the time is over."""
-    deadline = time.monotonic() + timeout
-    while True:
-        pending = manifests.find_pending(steps)
-        if not pending.causes or pending.terminal or time.monotonic() >= deadline:
-            return pending
-        time.sleep(WAIT_POLL_SECONDS)
+    return _polling.read_until(
+        lambda: manifests.find_pending(steps),
+        lambda pending: not pending.causes or bool(pending.terminal),
+        timeout=timeout,
+        poll=WAIT_POLL_SECONDS,
+    )
 
 
 def _check_pod_security(

@@ -11,8 +11,9 @@ short_description: Release a revision to nodes of pools, and wait for their agen
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Sets a label that lets the agent of each node apply the published revision of its pool, or leave the cluster.
-  - If a node fails, the release is taken back from it. A node that has been deleted meanwhile is ignored.
+  - An agent does not apply a new revision of its pool until a label of its Node names that revision. Setting this label is called a release.
+  - Sets the label, so that the agent of each node applies the published revision, or leaves the cluster.
+  - If a node fails, its label is removed again. A node that has been deleted meanwhile is ignored.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -79,6 +80,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model, _release_plan
 
@@ -103,46 +105,41 @@ class PoolNodes:
         self._client = client
         self._options = parameters
 
-    def _get_release(self, node: _model.Node) -> str:
-        """Return what the agent of a node has to do: the revision of its pool, or C(LEAVE)."""
+    def _get_target(self, node: _model.Node) -> str:
+        """Return the target of a node: the revision of its pool, or C(LEAVE). It is empty if the pool has none."""
         if self._options["state"] == "absent":
             return _model.LEAVE
         pool = _model.get_label(node, _model.POOL)
         return str(self._options["revisions"].get(pool, ""))
 
     def read(self) -> dict[str, _model.Node]:
-        """Read those of the named Nodes that exist, belong to a pool, and have something to follow."""
+        """Read those of the named Nodes that exist, belong to a pool, and have a target."""
         names = set(self._options["names"])
         if len(names) > MAX_SINGLE_READS:
             nodes = self._client.list_objects(_client.NODES.path(), query={"labelSelector": _model.POOL})
         else:
             answers = [self._client.get(_client.NODES.path(name=name)) for name in sorted(names)]
             nodes = [node for node in answers if node]
-        pool_nodes = [node for node in nodes if _model.get_label(node, _model.POOL) and self._get_release(node)]
+        pool_nodes = [node for node in nodes if _model.get_label(node, _model.POOL) and self._get_target(node)]
         return {node["metadata"]["name"]: node for node in pool_nodes if node["metadata"]["name"] in names}
 
     def release(self, *, apply: bool) -> list[str]:
-        """Patch the nodes, and return a description of each step."""
+        """Label each Node with its target, which its agent waits for. Return a description of each step."""
         steps = []
         for name, node in self.read().items():
-            release = self._get_release(node)
-            patch = _release_plan.build_release_patch(node, release, now=time.time())
+            target = self._get_target(node)
+            patch = _release_plan.build_release_patch(node, target, now=time.time())
             if patch:
-                steps.append(f"release {release} to {name}")
+                steps.append(f"release {target} to {name}")
                 if apply:
                     self._patch(name, patch)
         return steps
 
     def wait(self, seconds: float, *, last: bool) -> dict[str, Any]:
-        """Wait until each node has followed or failed. Only the C(last) call of a task fails for lack of time."""
-        deadline = time.monotonic() + seconds
-        while True:
-            nodes = self.read()
-            pending = self._find_pending(nodes)
-            is_over = all(_release_plan.get_reported_problem(nodes[name]) for name in pending)
-            if is_over or time.monotonic() >= deadline:
-                break
-            time.sleep(POLL_SECONDS)
+        """Wait until each agent has succeeded or failed. Only the C(last) call of a task fails for lack of time."""
+        nodes = _polling.read_until(self.read, self._have_agents_finished, timeout=seconds, poll=POLL_SECONDS)
+        pending = self._find_pending(nodes)
+        is_over = self._have_agents_finished(nodes)
 
         lines = [f"node {name}: {reason.rstrip('.')}" for name, reason in pending.items()]
         if pending and (last or is_over):
@@ -163,11 +160,15 @@ class PoolNodes:
                 result["outdated"] = warnings
         return result
 
+    def _have_agents_finished(self, nodes: Mapping[str, _model.Node]) -> bool:
+        """Return whether each node is in its target state, or its agent has reported a problem."""
+        return all(_release_plan.get_reported_problem(nodes[name]) for name in self._find_pending(nodes))
+
     def _find_pending(self, nodes: Mapping[str, _model.Node]) -> dict[str, str]:
-        """Return why each node has not followed yet, in the words of its agent if that reports a problem."""
+        """Return why each node is not in its target state yet. A problem that its agent reports comes first."""
         pending = {}
         for name, node in nodes.items():
-            reason = _release_plan.describe_pending(node, self._get_release(node))
+            reason = _release_plan.describe_pending(node, self._get_target(node))
             if reason:
                 pending[name] = _release_plan.get_reported_problem(node) or reason
         return pending

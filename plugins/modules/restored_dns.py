@@ -74,6 +74,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _restored_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
 
@@ -121,12 +122,7 @@ class RestoredDns:
 
     def wait(self, seconds: float) -> list[str]:
         """Wait for the servers, and restart those of the collection that lag. Return what is still missing."""
-        deadline = time.monotonic() + seconds
-        while True:
-            waiting = self._poll()
-            if not waiting or time.monotonic() >= deadline:
-                return waiting
-            time.sleep(POLL_SECONDS)
+        return _polling.wait_for_pending(self._poll, timeout=seconds, poll=POLL_SECONDS)
 
     def _poll(self) -> list[str]:
         slices = self._client.list_objects(

@@ -66,6 +66,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan, _restored_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -100,12 +101,7 @@ class RestoredNodes:
 
     def wait(self, seconds: float) -> list[str]:
         """Wait for the nodes to catch up. Return those that may still have the state from before the restore."""
-        deadline = time.monotonic() + seconds
-        while True:
-            pending = self._list_pending()
-            if not pending or time.monotonic() >= deadline:
-                return pending
-            time.sleep(POLL_SECONDS)
+        return _polling.wait_for_pending(self._list_pending, timeout=seconds, poll=POLL_SECONDS)
 
     def _list_pending(self) -> list[str]:
         if time.time() >= self._since + _restored_plan.CATCH_UP_SECONDS:

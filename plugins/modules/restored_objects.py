@@ -71,11 +71,11 @@ plan:
 """
 
 import json
-import time
 from collections.abc import Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _object_text
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import _apply, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, RestoreError, describe
@@ -114,12 +114,8 @@ class RestoredObjects:
         }
 
     def restore(self, *, seconds: float, is_last_wait: bool) -> dict[str, Any]:
-        deadline = time.monotonic() + seconds
         try:
-            waiting = self._try_steps()
-            while waiting and time.monotonic() < deadline:
-                time.sleep(POLL_SECONDS)
-                waiting = self._try_steps()
+            waiting = _polling.wait_for_pending(self._try_steps, timeout=seconds, poll=POLL_SECONDS)
             if waiting and is_last_wait:
                 raise RestoreError(f"The time is over (restore_objects_timeout): {'; '.join(waiting)}")
             outcome: dict[str, Any] = {"waiting": waiting}

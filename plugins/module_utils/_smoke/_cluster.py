@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import VOLUMES
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns, _objects
@@ -38,12 +39,7 @@ DNS_ENDPOINTS = _client.ENDPOINT_SLICES.path(namespace="kube-system")
 
 def wait(done: Callable[[], bool], *, seconds: float) -> bool:
     """Poll a condition, and return whether it has become true in time."""
-    deadline = time.monotonic() + seconds
-    while not done():
-        if time.monotonic() >= deadline:
-            return False
-        time.sleep(POLL_SECONDS)
-    return True
+    return _host.wait_until(done, timeout=seconds, poll=POLL_SECONDS)
 
 
 class SmokeTestClient:
