@@ -17,7 +17,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp, try_lock
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _arguments,
     _base,
@@ -29,7 +29,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import (
     _holder,
     _lock_directory,
     _renewer,
-    _run_lock,
     _ssh_key,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock._lock_directory import LockDirectory
@@ -110,7 +109,7 @@ class ActionModule(_host_action.HostAction):
             records=None if is_foreign else answer.records,
         )
         renewer.start(
-            process=_run_lock.get_ansible_pid(), release_context=lambda: _ssh_key.provide_key(self._connection)
+            process=_ansible.get_ansible_pid(), release_context=lambda: _ssh_key.provide_key(self._connection)
         )
         result = self._update_records(answer, arguments, task_vars)
         # An empty host has no records, so a run on workers goes on to the next one.
@@ -186,14 +185,14 @@ class ActionModule(_host_action.HostAction):
 
     def _run_script(self, script: bytes, *, seconds: int = ANSWER_SECONDS, remembers: bool = True) -> _claim.Answer:
         try:
-            with _host_action.limit_time(seconds):
+            with _ansible.limit_time(seconds):
                 result = _host_action.run_on_connection(
                     self,
                     lambda: self._low_level_execute_command("sh", in_data=script),
                     variables={},
                     remembers=remembers,
                 )
-        except _host_action.NoAnswer:
+        except _ansible.NoAnswer:
             return _claim.Answer(error=f"it has not answered within {seconds} s")
         except (AnsibleError, OSError) as error:
             return _claim.Answer(error=_contact.shorten(str(error)))

@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Sections
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _groups,
     _host_action,
@@ -115,7 +116,7 @@ class ActionModule(_host_action.HostAction):
                 "executions": 0,
             }
         if not apply:
-            self._task.check_mode = True
+            _ansible.force_check_mode(self)
         result = self._apply(components, plans, task_vars, apply=apply)
         return _observation.with_updated_facts(result, task_vars)
 

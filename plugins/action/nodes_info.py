@@ -10,7 +10,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
 
 OPTIONAL_SECONDS = 90
 """The time limit of a query with C(required: false)."""
@@ -28,9 +29,9 @@ class ActionModule(_api.InfoAction):
         if boolean(self._task.args.get("required", True)):
             return super().perform(task_vars)
         try:
-            with _host_action.limit_time(OPTIONAL_SECONDS):
+            with _ansible.limit_time(OPTIONAL_SECONDS):
                 result = super().perform(task_vars)
-        except (AnsibleError, _host_action.NoAnswer) as error:
+        except (AnsibleError, _ansible.NoAnswer) as error:
             result = {"msg": str(error) or "The master does not answer."}
         if "nodes" in result:
             return result

@@ -411,7 +411,7 @@ class ActionModule(_base.LocalAction):
         inventory = state.inventory
         directory = state.state_directory
         if state.arguments["lock"] and directory and not self._task.check_mode:
-            lock_problem = _run_lock.acquire(Path(directory), process=_run_lock.get_ansible_pid())
+            lock_problem = _run_lock.acquire(Path(directory), process=_ansible.get_ansible_pid())
             if lock_problem:
                 return {"failed": True, "msg": lock_problem}
             _inventory_records.forget_replacements(inventory, directory=directory)

@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis import _answers
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
@@ -24,9 +25,9 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            with _host_action.limit_time(ANSWER_SECONDS):
+            with _ansible.limit_time(ANSWER_SECONDS):
                 answer = self._execute_module(task_vars=task_vars)
-        except _host_action.NoAnswer:
+        except _ansible.NoAnswer:
             answer = {"failed": True, "msg": f"it has not answered within {ANSWER_SECONDS} s"}
         except (AnsibleError, OSError) as error:
             answer = {"failed": True, "msg": str(error)}

@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _awx, _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _contact, _host_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _tokens
@@ -90,9 +90,9 @@ class ActionModule(_host_action.HostAction):
         all_nodes = arguments["all_nodes"] or (_awx.is_job(task_vars) and changes_cluster)
         question = _host_report.build_question(topology, all_nodes=all_nodes)
         try:
-            with _host_action.limit_time(ANSWER_SECONDS):
+            with _ansible.limit_time(ANSWER_SECONDS):
                 answer = self._execute_module(module_args={"question": question}, task_vars=task_vars)
-        except _host_action.NoAnswer:
+        except _ansible.NoAnswer:
             answer = {"failed": True, "msg": f"it has not answered within {ANSWER_SECONDS} s"}
         except (AnsibleError, OSError) as error:
             answer = {"failed": True, "msg": str(error)}

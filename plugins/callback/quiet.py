@@ -72,11 +72,4 @@ class CallbackModule(DefaultCallback):
             super().v2_runner_item_on_ok(result)
 
     def _is_shown(self, result: Any) -> bool:
-        values = _ansible.get_result_values(result)
-        # The messages of the module debug are verbose results.
-        return bool(
-            values.get("changed")
-            or values.get("warnings")
-            or getattr(result, "warnings", None)
-            or self._run_is_verbose(result)
-        )
+        return bool(_ansible.get_result_values(result).get("changed")) or _ansible.has_message(self, result)

@@ -3,14 +3,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: everything that the collection needs from Ansible beyond its documented interfaces.
 
-It only reads, and patches nothing. C(test_ansible.py) runs each function in a real playbook, on each supported version
-of ansible-core.
+It patches nothing, and changes only the task and the connection of an action. C(test_ansible.py) runs each function in
+a real playbook, on each supported version of ansible-core. It also finds private names that other files use.
 """
 
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Collection, Mapping, Sequence
+import os
+import signal
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from ansible import constants, context, template
@@ -105,9 +108,108 @@ def get_setting(name: str) -> Any:
     return getattr(constants, name, None)
 
 
-def is_pipelining_enabled(action: Any) -> bool:
-    """Return whether an action would send a module through standard input, and not as a file."""
+def get_ansible_pid() -> int:
+    """Return the process ID of C(ansible-playbook). Each task runs in a direct child of it."""
+    return os.getppid()
+
+
+def fork_task() -> bool:
+    """Fork the process of a task, and return True in the copy, which has to end with C(os._exit).
+
+    The copy can go on using the connection of the action after the task has ended.
+    """
+    return os.fork() == 0
+
+
+def force_check_mode(action: Any) -> None:
+    """Make the task of an action run its modules in check mode."""
+    action._task.check_mode = True
+
+
+def turn_off_diff(action: Any) -> None:
+    """Make the task of an action run its modules without diff mode."""
+    action._task.diff = False
+
+
+class NoAnswer(BaseException):
+    """A host keeps the connection open, but does not answer.
+
+    It is not an Exception, because connections retry after those.
+    """
+
+
+@contextlib.contextmanager
+def limit_time(seconds: int) -> Iterator[None]:
+    """Raise L(NoAnswer) in a block that takes longer."""
+
+    def interrupt(*_signal: object) -> None:
+        raise NoAnswer
+
+    # The keyword timeout of a task uses this signal too.
+    previous_handler = signal.signal(signal.SIGALRM, interrupt)
+    previous_seconds = signal.alarm(seconds)
+    try:
+        yield
+    finally:
+        signal.alarm(previous_seconds)
+        signal.signal(signal.SIGALRM, previous_handler)
+
+
+def enable_pipelining(action: Any) -> bool:
+    """Make an action send its modules through standard input, and not as files. Return whether that is possible."""
+    if not action._is_pipelining_enabled("new"):
+        with contextlib.suppress(AnsibleError):  # the connection may not have this option
+            action._connection.set_option("pipelining", True)
     return bool(action._is_pipelining_enabled("new"))
+
+
+def get_ssh_option(connection: Any, name: str) -> str:
+    """Return an option, or an empty text if the connection or this version of Ansible does not have it."""
+    with contextlib.suppress(AnsibleError, KeyError):
+        if connection.transport == "ssh":
+            return str(connection.get_option(name) or "")
+    return ""
+
+
+def add_ssh_arguments(connection: Any, arguments: str) -> None:
+    """Add arguments to the later calls of ssh, if the connection uses it.
+
+    They come last. ssh takes the first value of an option, so the inventory and ansible.cfg win.
+    """
+    extra_args = get_ssh_option(connection, "ssh_extra_args")
+    if connection.transport == "ssh" and arguments not in extra_args:
+        connection.set_option("ssh_extra_args", f"{extra_args} {arguments}")
+
+
+def use_key_file(connection: Any, path: str) -> None:
+    """Make an SSH connection log in with this key file, in place of C(ansible_private_key)."""
+    if get_ssh_option(connection, "private_key"):
+        connection.set_option("private_key", None)
+    connection.set_option("private_key_file", path)
+
+
+def is_own_ssh_agent(socket: str) -> bool:
+    """Return whether Ansible has started the SSH agent with this socket, and so stops it at its end."""
+    return Path(socket).is_relative_to(get_setting("DEFAULT_LOCAL_TMP"))
+
+
+def get_remote_path(action: Any, *names: str) -> str:
+    """Return the temporary directory of a task on its host, or a path in it. Ansible removes it when the task ends."""
+    shell = action._connection._shell
+    if not shell.tmpdir:
+        action._make_tmp_path()
+    return str(shell.join_path(shell.tmpdir, *names))
+
+
+def send_file(action: Any, path: str, *, to: str) -> None:
+    """Copy a file of the control node to a path of L(get_remote_path), where modules can read it."""
+    action._transfer_file(path, to)
+    action._fixup_perms2((get_remote_path(action), to), execute=False)
+
+
+def find_template(action: Any, name: str) -> str:
+    """Return the path at which M(ansible.builtin.template) would find a template, or raise C(AnsibleError)."""
+    return str(action._find_needle("templates", name))
 
 
 def never_changes(task: Any) -> bool:
@@ -164,6 +266,12 @@ def get_result_values(result: Any) -> Mapping[str, Any]:
     """Return the return values of a result that a callback gets."""
     values: Mapping[str, Any] = result.result if hasattr(result, "result") else result._result
     return values
+
+
+def has_message(callback: Any, result: Any) -> bool:
+    """Return whether a result has warnings, or values that the default callback prints, such as a message of debug."""
+    warnings = get_result_values(result).get("warnings") or getattr(result, "warnings", None)
+    return bool(warnings or callback._run_is_verbose(result))
 
 
 def get_uuid(play_or_task: Any) -> str:

@@ -61,8 +61,8 @@ class Action(ActionBase):
         phase = _journal.get_phase(task_vars)
         if phase != _journal.APPLY:
             # These phases hide changes from the output, so they must not be able to make one.
-            self._task.check_mode = True
-            self._task.diff = False
+            _ansible.force_check_mode(self)
+            _ansible.turn_off_diff(self)
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.notes = _journal.Notes(self._describe_task(phase, task_vars), run=_observation.get_run_id(task_vars))
 

@@ -5,10 +5,8 @@
 
 from __future__ import annotations
 
-import contextlib
 import re
-import signal
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
@@ -57,15 +55,11 @@ class HostAction(_base.Action):
 
         Ansible removes the directory when the task ends.
         """
-        shell = self._connection._shell
-        if not shell.tmpdir:
-            self._make_tmp_path()
-        return str(shell.join_path(shell.tmpdir, *names))
+        return _ansible.get_remote_path(self, *names)
 
     def send(self, path: str, *, to: str) -> None:
         """Copy a file of the control node to a L(remote_path), where modules can read it."""
-        self._transfer_file(path, to)
-        self._fixup_perms2((self.remote_path(), to), execute=False)
+        _ansible.send_file(self, path, to=to)
 
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Run a module on the host. All remote executions of the collection's action plugins use this method."""
@@ -93,11 +87,7 @@ class HostAction(_base.Action):
 
     def _use_pipelining(self) -> None:
         """Turn on pipelining. Without it, Ansible writes the module and its arguments to a file on the host."""
-        if _ansible.is_pipelining_enabled(self):
-            return
-        with contextlib.suppress(AnsibleError):  # the connection may not have this option
-            self._connection.set_option("pipelining", True)
-        if _ansible.is_pipelining_enabled(self):
+        if _ansible.enable_pipelining(self):
             return
         connection = self._connection.transport
         if self._connection.become:
@@ -109,30 +99,6 @@ class HostAction(_base.Action):
         )
 
 
-class NoAnswer(BaseException):
-    """A host keeps the connection open, but does not answer.
-
-    It is not a Exception, because connections retry after those.
-    """
-
-
-@contextlib.contextmanager
-def limit_time(seconds: int) -> Iterator[None]:
-    """Raise L(NoAnswer) in a block that takes longer."""
-
-    def interrupt(*_signal: object) -> None:
-        raise NoAnswer
-
-    # The keyword timeout of a task uses this signal too.
-    previous_handler = signal.signal(signal.SIGALRM, interrupt)
-    previous_seconds = signal.alarm(seconds)
-    try:
-        yield
-    finally:
-        signal.alarm(previous_seconds)
-        signal.signal(signal.SIGALRM, previous_handler)
-
-
 def run_on_connection(
     action: ActionBase, work: Callable[[], dict[str, Any]], *, variables: Mapping[str, Any], remembers: bool = True
 ) -> dict[str, Any]:
@@ -141,12 +107,7 @@ def run_on_connection(
     Known errors of SSH, sudo and Python are replaced by their cause and remedy. With C(remembers), the last lines of
     the run repeat them.
     """
-    if action._connection.transport == "ssh":
-        extra_args = action._connection.get_option("ssh_extra_args") or ""
-        if KEEPALIVES not in extra_args:
-            # Last, because ssh takes the first value of an option. So the settings of the inventory and of ansible.cfg
-            # win.
-            action._connection.set_option("ssh_extra_args", f"{extra_args} {KEEPALIVES}")
+    _ansible.add_ssh_arguments(action._connection, KEEPALIVES)
     try:
         return _run_with_remedy(action, work, remembers=remembers)
     except AnsibleConnectionFailure as error:

@@ -18,6 +18,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import IO
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import (
     _claim,
@@ -82,7 +83,7 @@ class LockRenewer:
             self._directory.get_renewer_file(self._host).open("wb") as renewer_file,
         ):
             fcntl.flock(renewer_file, fcntl.LOCK_EX)
-            if os.fork():
+            if not _ansible.fork_task():
                 return
             try:
                 self._detach()

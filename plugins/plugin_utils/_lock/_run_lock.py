@@ -125,8 +125,3 @@ def _read_start_time_with_ps(process: int) -> str:
     except OSError:
         return ""
     return result.stdout.strip()
-
-
-def get_ansible_pid() -> int:
-    """Return the process ID of Ansible. Action plugins run in a child process."""
-    return os.getppid()

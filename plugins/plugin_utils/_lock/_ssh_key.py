@@ -17,8 +17,6 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from ansible.errors import AnsibleError
-
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 
 with contextlib.suppress(ImportError):  # _x509.py reports it.
@@ -35,14 +33,14 @@ def provide_key(connection: Any) -> Iterator[None]:
     with contextlib.ExitStack() as cleanup:
         # Without an agent, a shared connection may still work.
         with contextlib.suppress(OSError, subprocess.SubprocessError):
-            key_text = _get_ssh_option(connection, "private_key")
+            key_text = _ansible.get_ssh_option(connection, "private_key")
             if key_text:
                 _configure_connection(connection, key_text, cleanup=cleanup)
         yield
 
 
 def _configure_connection(connection: Any, key_text: str, *, cleanup: contextlib.ExitStack) -> None:
-    passphrase = _get_ssh_option(connection, "private_key_passphrase")
+    passphrase = _ansible.get_ssh_option(connection, "private_key_passphrase")
     key = serialization.load_ssh_private_key(key_text.encode(), passphrase.encode() or None)
     directory = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
     public_key = key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
@@ -50,18 +48,14 @@ def _configure_connection(connection: Any, key_text: str, *, cleanup: contextlib
     public_key_file.write_bytes(public_key)
     public_key_file.chmod(0o400)
 
-    agent_socket = Path(os.environ.get(SOCKET, ""))
-    is_agent_of_ansible = agent_socket.is_relative_to(_ansible.get_setting("DEFAULT_LOCAL_TMP"))
-    if is_agent_of_ansible:
+    if _ansible.is_own_ssh_agent(os.environ.get(SOCKET, "")):
         private_key = key.private_bytes(
             serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH, serialization.NoEncryption()
         )
         os.environ[SOCKET] = cleanup.enter_context(_run_agent(str(directory / "agent"), key=private_key))
 
-    connection.set_option("private_key", None)
-    connection.set_option("private_key_file", str(public_key_file))
-    extra_args = _get_ssh_option(connection, "ssh_extra_args")
-    connection.set_option("ssh_extra_args", f"{extra_args} -o IdentitiesOnly=yes")
+    _ansible.use_key_file(connection, str(public_key_file))
+    _ansible.add_ssh_arguments(connection, "-o IdentitiesOnly=yes")
 
 
 @contextlib.contextmanager
@@ -84,11 +78,3 @@ def _run_agent(socket: str, *, key: bytes) -> Iterator[str]:
             yield socket
         finally:
             agent.terminate()
-
-
-def _get_ssh_option(connection: Any, name: str) -> str:
-    """Return an option, or an empty text if the connection or this version of Ansible does not have it."""
-    with contextlib.suppress(AnsibleError, KeyError):
-        if connection.transport == "ssh":
-            return str(connection.get_option(name) or "")
-    return ""

@@ -111,7 +111,7 @@ class Templates:
 
     def _find_path(self, name: str) -> str:
         try:
-            return str(self._action._find_needle("templates", name))
+            return _ansible.find_template(self._action, name)
         except AnsibleError:
             matches = list(ROLES.glob(f"*/templates/{name}")) if os.path.basename(name) == name else []
             if len(matches) != 1:

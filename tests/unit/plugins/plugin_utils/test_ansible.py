@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ast
 import json
 import os
 import re
@@ -50,7 +51,6 @@ class ActionModule(ActionBase):
             "extra": list(_ansible.get_extra_variable_names(task_vars["hostvars"])),
             "play": sorted(_ansible.get_play_variable_names(self)),
             "parsed": _ansible.get_parsed_sources(task_vars["hostvars"]),
-            "pipelines": _ansible.is_pipelining_enabled(self),
         }
         host = task_vars["inventory_hostname"]
         seen["joined"] = [list(task_vars["groups"].get("joined", [])), task_vars.get("given")]
@@ -79,13 +79,84 @@ class CallbackModule(CallbackBase):
 """
 INVENTORY = """
 all:
-  hosts: {a: {ansible_pipelining: true}, b: {ansible_pipelining: false}, c: {}}
+  hosts: {a: {}, b: {}, c: {}}
   vars: {later: "{{ unknown }}"}
 """
 PLAYBOOK = (
     "[{hosts: all, serial: 1, gather_facts: false, vars: {p: 1}, vars_files: [[none.yml, '{{ \"more\" }}.yml']], "
     "tasks: [{name: Look, look: {}, vars: {t: 1}}, {name: Look, look: {}}]}]"
 )
+HOST_ACTION = """
+import os, signal, time
+from pathlib import Path
+from ansible.plugins.action import ActionBase
+
+def is_interrupted(action):
+    try:
+        with _ansible.limit_time(1):
+            action._low_level_execute_command("sleep 600")
+    except _ansible.NoAnswer:
+        return True
+
+def outlive_task(action):
+    task_process = os.getpid()
+    if _ansible.fork_task():
+        try:
+            while os.getppid() == task_process:
+                time.sleep(0.05)
+            action._low_level_execute_command(f"touch {Path.cwd()}/outlived")
+        finally:
+            os._exit(0)
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        seen = {"pipelines": _ansible.enable_pipelining(self), "user": _ansible.get_ssh_option(self._connection, "remote_user")}
+        seen["unknown"] = _ansible.get_ssh_option(self._connection, "no_such_option")
+        seen["parent"] = Path(f"/proc/{_ansible.get_ansible_pid()}/stat").read_text().rpartition(")")[2].split()[1]
+        seen["interrupted"] = is_interrupted(self)
+        seen["timeout"] = signal.alarm(0)
+        _ansible.use_key_file(self._connection, "/the/key")
+        for _repetition in range(2):
+            _ansible.add_ssh_arguments(self._connection, "-o Added=yes")
+
+        seen["remote"] = _ansible.get_remote_path(self, "sent")
+        _ansible.send_file(self, _ansible.find_template(self, "text"), to=seen["remote"])
+        seen["sent"] = self._low_level_execute_command(f"cat {seen['remote']}")["stdout"]
+        _ansible.force_check_mode(self)
+        _ansible.turn_off_diff(self)
+        seen["modes"] = self._execute_module("ansible.legacy.modes", {}, task_vars=task_vars)["modes"]
+        outlive_task(self)
+        Path("seen").write_text(json.dumps(seen))
+        return {}
+"""
+MODULE = """
+from ansible.module_utils.basic import AnsibleModule
+
+module = AnsibleModule({}, supports_check_mode=True)
+module.exit_json(modes={"check": module.check_mode, "diff": module._diff})
+"""
+# It runs the command on this machine.
+SSH = """#!/bin/sh
+echo "$@" >"$(dirname "$0")/ssh_arguments"
+for command; do :; done
+case $command in *"sleep 600"*) exec sleep 30 ;; esac
+exec sh -c "$command"
+"""
+HOST_PLAYBOOK = """
+- hosts: all
+  gather_facts: false
+  tasks:
+    - {contact: {}, timeout: 900}
+    - {name: Says nothing, set_fact: {a: 1}}
+    - {name: Says something, debug: {msg: hello}}
+    - {name: Waits, wait_for: {path: "{{ playbook_dir }}/outlived", sleep: 1}, connection: local}
+"""
+
+
+def write_files(folder: Path, files: dict[str, str]) -> None:
+    for name, text in files.items():
+        (folder / name).parent.mkdir(exist_ok=True)
+        (folder / name).write_text(text, encoding="utf-8")
 
 
 def run_playbook(folder: Path, *arguments: str, **settings: str) -> subprocess.CompletedProcess[str]:
@@ -105,9 +176,7 @@ def seen(tmp_path_factory: pytest.TempPathFactory) -> Any:
     """What an action and a callback have read in one run."""
     folder = tmp_path_factory.mktemp("ansible")
     files = {"action_plugins/look.py": IMPORT + ACTION, "callback_plugins/tell.py": IMPORT + CALLBACK}
-    for name, text in {**files, "hosts.yml": INVENTORY, "book.yml": PLAYBOOK, "more.yml": "f: 1"}.items():
-        (folder / name).parent.mkdir(exist_ok=True)
-        (folder / name).write_text(text, encoding="utf-8")
+    write_files(folder, {**files, "hosts.yml": INVENTORY, "book.yml": PLAYBOOK, "more.yml": "f: 1"})
     arguments = ("--inventory=hosts.yml", "--limit=a,b", "--check", "--extra-vars=extra=0", "--connection=elsewhere")
     connections = str(ROOT / "tests/unit/plugins/callback/fixtures/connection_plugins")
     run = run_playbook(
@@ -163,15 +232,6 @@ def test_settings(seen: Any) -> None:
     assert seen["results"][0]["settings"] == [["^pki$"], "green", None]
 
 
-def test_pipelining_of_each_host(seen: Any) -> None:
-    assert [(one["host"], one["pipelines"]) for one in seen["results"]] == [
-        ("a", True),
-        ("a", True),
-        ("b", False),
-        ("b", False),
-    ]
-
-
 def test_tasks_with_the_same_name_differ_and_are_the_same_in_each_batch(seen: Any) -> None:
     first, second, *others = (one["task"] for one in seen["results"])
     assert first != second
@@ -188,14 +248,83 @@ def test_host_joins_a_group(seen: Any) -> None:
     assert [one["joined"] for one in seen["results"]] == [[[], None], [["a"], 1], [["a"], None], [["a", "b"], 1]]
 
 
+@pytest.fixture(scope="module")
+def contact(tmp_path_factory: pytest.TempPathFactory) -> Any:
+    """What an action has seen of a host, through Ansible's plugin for SSH and a script in place of ssh."""
+    folder = tmp_path_factory.mktemp("contact")
+    files = {"action_plugins/contact.py": IMPORT + HOST_ACTION, "library/modes.py": MODULE, "templates/text": "content"}
+    write_files(folder, {**files, "book.yml": HOST_PLAYBOOK, "ssh": SSH})
+    (folder / "ssh").chmod(0o755)
+    run = run_playbook(
+        folder,
+        "--inventory=a,",
+        "--diff",
+        "--user=anna",
+        "--ssh-extra-args=-o Given=yes",
+        ANSIBLE_PYTHON_INTERPRETER=sys.executable,
+        ANSIBLE_REMOTE_TMP=str(folder / "remote"),
+        ANSIBLE_SSH_CONTROL_PATH_DIR=str(folder / "control"),
+        ANSIBLE_SSH_EXECUTABLE=str(folder / "ssh"),
+        ANSIBLE_SSH_TRANSFER_METHOD="piped",
+        ANSIBLE_STDOUT_CALLBACK="quorate.kubernetes.quiet",
+    )
+    return {**json.loads((folder / "seen").read_text(encoding="utf-8")), "folder": folder, "output": run.stdout}
+
+
+def test_options_of_ssh(contact: Any) -> None:
+    arguments = (contact["folder"] / "ssh_arguments").read_text(encoding="utf-8")
+    assert (contact["user"], contact["unknown"], contact["pipelines"]) == ("anna", "", True)
+    assert re.findall(r"(\w+)=yes", arguments)[-2:] == ["Given", "Added"]
+    assert 'IdentityFile="/the/key"' in arguments
+
+
+def test_task_is_a_child_of_ansible(contact: Any) -> None:
+    assert int(contact["parent"]) == os.getpid()
+
+
+def test_fork_uses_the_connection_after_its_task(contact: Any) -> None:
+    assert (contact["folder"] / "outlived").exists()
+
+
+def test_time_limit_interrupts_a_command_and_keeps_the_timeout_of_the_task(contact: Any) -> None:
+    assert contact["interrupted"]
+    assert 0 < contact["timeout"] <= 900
+
+
+def test_sent_file_lasts_as_long_as_its_task(contact: Any) -> None:
+    assert contact["sent"] == "content"
+    assert Path(contact["remote"]).is_relative_to(contact["folder"] / "remote")
+    assert not Path(contact["remote"]).exists()
+
+
+def test_module_gets_the_modes_that_the_action_has_set(contact: Any) -> None:
+    assert contact["modes"] == {"check": True, "diff": False}
+
+
+def test_result_with_a_message(contact: Any) -> None:
+    assert "Says something" in contact["output"]
+    assert "Says nothing" not in contact["output"]
+
+
+@pytest.mark.lab  # needs OpenSSH
+@pytest.mark.skipif(not _ansible.get_setting("SSH_AGENT"), reason="This version of Ansible starts no SSH agent.")
+def test_agent_that_ansible_has_started(tmp_path: Path) -> None:
+    action = (
+        ACTION.partition("        line =")[0]
+        + "        import os\n"
+        + "        return {'msg': [_ansible.is_own_ssh_agent(socket) for socket in (os.environ['SSH_AUTH_SOCK'], '')]}"
+    )
+    book = "[{hosts: localhost, gather_facts: false, tasks: [look: {}]}]"
+    write_files(tmp_path, {"action_plugins/look.py": IMPORT + action, "book.yml": book})
+    assert '"msg": [true, false]' in run_playbook(tmp_path, "-v", ANSIBLE_SSH_AGENT="auto").stdout
+
+
 def test_variable_of_an_include(tmp_path: Path) -> None:
     action = (
         ACTION.partition("        line =")[0] + "        return {'msg': _ansible.get_task_variable(self._task, 'step')}"
     )
     book = "[{hosts: localhost, gather_facts: false, tasks: [{include_tasks: look.yml, loop: [first], loop_control: {loop_var: step}}]}]"
-    (tmp_path / "action_plugins").mkdir()
-    for name, text in {"action_plugins/look.py": IMPORT + action, "book.yml": book, "look.yml": "[{look: {}}]"}.items():
-        (tmp_path / name).write_text(text, encoding="utf-8")
+    write_files(tmp_path, {"action_plugins/look.py": IMPORT + action, "book.yml": book, "look.yml": "[{look: {}}]"})
     assert '"msg": "first"' in run_playbook(tmp_path, "-v").stdout
 
 
@@ -221,6 +350,57 @@ def test_no_other_plugin_imports_undocumented_parts_of_ansible() -> None:
         if path.name != "_ansible.py" and not re.match(documented, found)
     ]
     assert imports == []
+
+
+CUSTOMARY_NAMES = {
+    # Ansible's guide for developers names these, or each action plugin of Ansible needs them.
+    *("_connection", "_display", "_loader", "_task", "_templar"),
+    *("_execute_module", "_low_level_execute_command"),
+    *("_add_host_to_composed_groups", "_add_host_to_keyed_groups", "_read_config_data", "_set_composite_vars"),
+    # Of the module os.
+    "_exit",
+}
+
+
+def find_private_uses(sources: dict[str, str]) -> list[str]:
+    """Find private attributes that no source defines, and changes of a task or a connection other than its arguments."""
+    nodes = [(name, node) for name, source in sources.items() for node in ast.walk(ast.parse(source))]
+    known = set(CUSTOMARY_NAMES)
+    for _name, node in nodes:
+        if isinstance(node, ast.FunctionDef):
+            known.add(node.name)
+        elif isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store):
+            known.add(node.id)
+        elif isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store) and ast.unparse(node.value) == "self":
+            known.add(node.attr)
+    uses = []
+    for name, node in nodes:
+        if not isinstance(node, ast.Attribute):
+            continue
+        is_private = re.match("_[a-z]", node.attr) and node.attr not in known
+        changes_task = isinstance(node.ctx, ast.Store) and re.search(
+            r"(self|action)\._task\.(?!args$)", ast.unparse(node)
+        )
+        changes_connection = node.attr == "set_option" and ast.unparse(node.value) != "self"
+        if is_private or changes_task or changes_connection:
+            uses.append(f"{name}: {ast.unparse(node)}")
+    return uses
+
+
+@pytest.mark.parametrize(
+    "line", ["self._connection._shell", "self._make_tmp_path()", "self._task.diff = False", "ssh.set_option('a', 1)"]
+)
+def test_private_use_is_found(line: str) -> None:
+    assert len(find_private_uses({"file": line})) == 1
+
+
+def test_no_other_plugin_uses_private_parts_of_ansible() -> None:
+    sources = {
+        str(path.relative_to(ROOT)): path.read_text(encoding="utf-8")
+        for path in ROOT.glob("plugins/**/*.py")
+        if path.name != "_ansible.py" and not {"module_utils", "modules"}.intersection(path.relative_to(ROOT).parts)
+    }
+    assert find_private_uses(sources) == []
 
 
 def test_deprecated_plugins_load_and_say_so(tmp_path: Path) -> None:
