@@ -96,7 +96,7 @@ class ActionModule(_base.Action):
             if arguments["state"] == "present":
                 self._apply(installer, wanted, decision, observed=observed, wait=arguments["wait"])
             # A cluster that is down must be repairable without its charts. It may serve them itself.
-            elif reported or _new_hosts.is_new_cluster(_cluster_topology.get_topology(task_vars)["masters"]):
+            elif reported or _new_hosts.are_all_new(_cluster_topology.get_topology(task_vars)["masters"]):
                 installer.fetch(decision.addons, decision.plan.removals)
                 if not reported:
                     installer.warn_of_refused_pods(decision.addons)
@@ -119,7 +119,7 @@ class ActionModule(_base.Action):
         if self.notes.task.phase == _journal.VERIFY:
             return bool(_read_changed_addons(_journal.APPLY) or (not observed and topology["addons"]))
         # Empty masters may get the data of a snapshot, or of an external etcd.
-        may_have_records = bool(topology["addons"]) or not _new_hosts.is_new_cluster(topology["masters"])
+        may_have_records = bool(topology["addons"]) or not _new_hosts.are_all_new(topology["masters"])
         return not observed and not topology["is_new"] and may_have_records
 
     def _decide(

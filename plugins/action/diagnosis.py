@@ -278,7 +278,9 @@ def _find_plan_refusal(memory: _memory.Memory) -> str:
     """
     if memory.findings:
         return f"site would refuse this checkout: {memory.findings[0].what}"
-    return "" if memory.checked or memory.is_new else "no master has confirmed that this checkout is up to date"
+    return (
+        "" if memory.checked or memory.hosts_are_empty else "no master has confirmed that this checkout is up to date"
+    )
 
 
 def _get_failure_message(result: Mapping[str, Any]) -> str:

@@ -327,8 +327,8 @@ class _Release:
         no_api_answered = all(master.get("node") is None and master.get("objects") is None for master in masters)
         is_down = any(masters) and no_api_answered
         has_components = any(master.get("components") for master in masters)
-        is_new = not self._store.exists(_access.CA_NAME) or (is_down and not has_components)
-        if is_new and not self._changes_cluster:
+        has_no_api_yet = not self._store.exists(_access.CA_NAME) or (is_down and not has_components)
+        if has_no_api_yet and not self._changes_cluster:
             return None
         try:
             cluster = self._connect()

@@ -47,7 +47,7 @@ def _suggest_after_build(
 ) -> list[str]:
     """Return the first steps with a new cluster, if this run has built one."""
     has_started = any(change.name == "kube-apiserver" and change.action == "start" for change in changes)
-    if not (topology and has_started and _new_hosts.is_new_cluster(topology["masters"])):
+    if not (topology and has_started and _new_hosts.are_all_new(topology["masters"])):
         return []
     steps = []
     kubeconfigs = [change.name for change in changes if change.kind == "kubeconfig"]

@@ -148,7 +148,7 @@ def _conclude(
         memory.validated_run = run_id
         memory.masters = list(outcome.masters)
         memory.checked = outcome.is_current
-        memory.is_new = outcome.is_new
+        memory.hosts_are_empty = outcome.hosts_are_empty
         memory.findings = findings
         version_warnings = _version_record.reconcile_versions(topology, memory, restores=purpose == "restore")
     warnings = _build_warnings(outcome, purpose=purpose)

@@ -28,8 +28,9 @@ def is_new(host: str) -> bool:
     return bool(_run_folder.read(_get_file_name(host), False))
 
 
-def is_new_cluster(masters: Iterable[str]) -> bool:
-    return all(is_new(master) for master in masters)
+def are_all_new(hosts: Iterable[str]) -> bool:
+    """Whether these hosts were empty. Masters also are in a restore: only C(cluster_topology.is_new) is a new cluster."""
+    return all(is_new(host) for host in hosts)
 
 
 def _get_file_name(host: str) -> str:

@@ -44,7 +44,7 @@ def _builds_something_new(change: _journal.Change, topology: Topology) -> bool:
         # A change that nobody has described may remove something, as the reset of a host does.
         return False
     if change.host in (_journal.CLUSTER, _journal.CONTROL_NODE):
-        return _new_hosts.is_new_cluster(topology["masters"])
+        return _new_hosts.are_all_new(topology["masters"])
     return _new_hosts.is_new(change.host)
 
 

@@ -38,7 +38,7 @@ class Memory:
         validated_run: The ID of the claim under which the checkout was validated.
         masters: The masters that have answered, and can act for the run.
         findings: How the checkout differs from the cluster, although the run goes on.
-        is_new: Whether the reports show that there is no cluster yet.
+        hosts_are_empty: Whether the reports show that there is no cluster yet.
         checked: Whether the reports show that pki is that of this cluster, and current.
         versions: The versions that follow from the reports, for a cluster that has no record of them.
         installed: The versions that were installed last, according to the checksum file.
@@ -55,7 +55,7 @@ class Memory:
     validated_run: str = ""
     masters: list[str] = dataclasses.field(default_factory=list)
     findings: list[Finding] = dataclasses.field(default_factory=list)
-    is_new: bool = False
+    hosts_are_empty: bool = False
     checked: bool = False
     versions: dict[str, str] = dataclasses.field(default_factory=dict)
     installed: dict[str, str] = dataclasses.field(default_factory=dict)
@@ -82,7 +82,7 @@ def refresh_pki(store: _authority.AuthorityStore) -> None:
     with edit() as memory:
         memory.secrets = derive_secrets(store)
         memory.pki = _pki_summary.summarize(store)
-        if memory.is_new:
+        if memory.hosts_are_empty:
             memory.checked = True
 
 

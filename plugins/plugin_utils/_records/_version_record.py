@@ -100,7 +100,7 @@ def reconcile_versions(topology: Topology, memory: _memory.Memory, *, restores: 
         if recorded != topology["recorded_versions"]:
             memory.is_outdated = True
         return []
-    if memory.versions or memory.is_new or topology["is_new"]:
+    if memory.versions or memory.hosts_are_empty or topology["is_new"]:
         return []
 
     observed = _list_observed_versions(topology, memory)

@@ -63,14 +63,14 @@ class ValidationResult:
         refusals: The findings that stop the run.
         accepted: The findings with which it goes on.
         is_current: Whether masters have shown that pki is theirs and up to date.
-        is_new: Whether all masters have answered, and no host has a trace of a cluster.
+        hosts_are_empty: Whether all masters have answered, and no host has a trace of a cluster.
         masters: The masters that can act for the run, also outside its limit.
     """
 
     refusals: Sequence[Finding]
     accepted: Sequence[Finding]
     is_current: bool
-    is_new: bool
+    hosts_are_empty: bool
     masters: Sequence[str]
 
 
@@ -158,7 +158,7 @@ class CheckoutValidation:
             accepted=accepted,
             is_current=bool(witnesses) and not is_pki_in_doubt,
             # Before a restore, empty masters have replaced lost ones.
-            is_new=self._is_new_cluster() and not is_restore,
+            hosts_are_empty=self._are_hosts_empty() and not is_restore,
             masters=[master.host for master in usable_masters],
         )
 
@@ -204,7 +204,7 @@ class CheckoutValidation:
     def _list_installed_hosts(self) -> list[str]:
         return [report.host for report in self.reports if report.components]
 
-    def _is_new_cluster(self) -> bool:
+    def _are_hosts_empty(self) -> bool:
         # A host that does not answer may belong to a cluster.
         if any(master.error for master in self._select_reports("masters")):
             return False
@@ -260,7 +260,7 @@ class CheckoutValidation:
 
     def _check_missing_witnesses(self) -> Iterator[Finding]:
         """Report a run that must not go on without a master that confirms its checkout."""
-        if self._is_new_cluster():
+        if self._are_hosts_empty():
             if self.is_slice:
                 yield SLICED_NEW_CLUSTER
             return

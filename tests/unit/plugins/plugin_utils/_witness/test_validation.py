@@ -199,7 +199,7 @@ def test_older_keys_stop_all_but_reports_and_a_restore_that_wants_them(world):
     assert stopped(validation) == ["change", "restore", "use"]
     assert refused(validation, "change", older_keys=True) == [Kind.OLDER_KEYS]
     verdict = validation.decide("restore", older_keys=True)
-    assert (verdict.refusals, verdict.is_current, verdict.is_new) == ([], False, False)
+    assert (verdict.refusals, verdict.is_current, verdict.hosts_are_empty) == ([], False, False)
 
 
 @pytest.mark.parametrize("source", ["members", "masters"])
@@ -277,7 +277,7 @@ def test_lost_masters_need_the_confirmation_that_the_message_names(world, answer
     assert stopped(validation) == ["change"]
     assert "cluster_lost_hosts=m1,m2,m3" in validation.decide("change").refusals[0].remedy
     verdict = validate(answers, world["keys"], lost=MASTERS).decide("change")
-    assert (verdict.refusals, verdict.is_current, verdict.is_new) == ([], False, False)
+    assert (verdict.refusals, verdict.is_current, verdict.hosts_are_empty) == ([], False, False)
 
 
 @pytest.mark.parametrize(("denying", "may_be_lost"), [(["m2"], False), (["w1"], True)])
@@ -290,7 +290,11 @@ def test_master_that_refuses_the_login_is_not_called_lost(world, denying, may_be
 @pytest.mark.parametrize("has_keys", [False, True])
 def test_new_cluster_needs_no_witness(world, has_keys):
     validation = validate({"w1": DEAD}, world["keys"] if has_keys else _pki_summary.PkiSummary())
-    assert (stopped(validation), validation.decide("change").is_new, validation.decide("restore").is_new) == (
+    assert (
+        stopped(validation),
+        validation.decide("change").hosts_are_empty,
+        validation.decide("restore").hosts_are_empty,
+    ) == (
         [],
         True,
         False,
