@@ -21,7 +21,12 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import (
+    _ansible,
+    _cluster_topology,
+    _inventory_sources,
+    _local,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis import _answers, _content, _secrets
@@ -162,7 +167,7 @@ class DiagnosisRun:
         directory = _snapshot_files.choose_safe_directory(
             os.path.abspath(self._arguments["directory"]), sources=sources
         )
-        if _snapshot_files.is_read_as_inventory(directory, sources=sources):
+        if _inventory_sources.is_read_as_inventory(directory, sources=sources):
             raise _base.Refused(
                 f"Ansible reads the files in {directory} as inventory. Set diagnose_directory to a directory outside of the inventory."
             )

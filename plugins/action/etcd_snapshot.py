@@ -11,7 +11,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _inventory_sources, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _folder_owners
@@ -29,7 +29,7 @@ class ActionModule(_host_action.HostAction):
         keep = int(arguments.pop("destination_keep", None) or 0)
         sources = task_vars.get("ansible_inventory_sources") or []
         directory = _snapshot_files.choose_safe_directory(directory, sources=sources)
-        if directory and _snapshot_files.is_read_as_inventory(directory, sources=sources):
+        if directory and _inventory_sources.is_read_as_inventory(directory, sources=sources):
             return {"failed": True, "msg": _snapshot_files.explain_unsafe_directory(directory)}
 
         should_fetch = bool(directory) and not self._task.check_mode

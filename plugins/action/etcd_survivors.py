@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _inventory_sources, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _backups,
@@ -66,7 +66,7 @@ class ActionModule(_base.LocalAction):
 
         path = str(_survivors.get_snapshot_path(newest.host))
         if arguments["state"] == "saved":
-            if _snapshot_files.is_read_as_inventory(directory, sources=sources):
+            if _inventory_sources.is_read_as_inventory(directory, sources=sources):
                 raise _base.Refused(_snapshot_files.explain_unsafe_directory(directory))
             path = self._save(path, directory, keep=arguments["keep"], task_vars=task_vars)
             result.update(changed=True, fetched={} if self._task.check_mode else {"path": path})

@@ -17,7 +17,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flag
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import get_field
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import (
+    _ansible,
+    _cluster_topology,
+    _inventory_sources,
+    _local,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _contact, _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
@@ -311,7 +316,7 @@ def _write_files(report: StatusReport, directory: str, *, sources: Sequence[str]
     if not directory:
         return ""
     directory = _snapshot_files.choose_safe_directory(directory, sources=sources)
-    if _snapshot_files.is_read_as_inventory(directory, sources=sources):
+    if _inventory_sources.is_read_as_inventory(directory, sources=sources):
         return (
             f"status.json and status.html were not written, because Ansible reads the files in {directory} as inventory. Add '^{os.path.basename(directory)}$' "
             "to ignore_patterns in the section [inventory] of ansible.cfg, or set status_directory to a directory outside of the inventory."

@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
     merge,
     render,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx, _inventory_sources
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks as _addon_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
@@ -552,12 +552,7 @@ def _explain_warnings_about_pki(state: _CheckState) -> list[str]:
     """Name the cure for the warnings of Ansible about each file in C(pki), if C(-i) names the directory around it."""
     sources = state.task_vars.get("ansible_inventory_sources") or []
     pki = state.store.directory if state.store else ""
-    if not os.path.isdir(pki) or not any(os.path.isdir(source) for source in sources):
-        return []
-    # Only now, because most runs need no code for backups.
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
-
-    if not _snapshot_files.is_read_as_inventory(str(pki), sources=sources):
+    if not os.path.isdir(pki) or not _inventory_sources.is_read_as_inventory(str(pki), sources=sources):
         return []
     files = sorted({str(variables.get("inventory_file")) for variables in state.variables.values()})
     options = _failure.format_inventory_options([file for file in files if os.path.isfile(file)])

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import os
-import re
 import resource
 import shutil
 import time
@@ -16,7 +15,7 @@ from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _inventory_sources, _local
 
 BLOCK_BYTES = 1 << 20
 
@@ -65,31 +64,6 @@ def read_facts(path: Path) -> SnapshotFacts:
     )
 
 
-def _is_ignored(name: str) -> bool:
-    """Return whether Ansible skips an entry with this name in an inventory directory."""
-    return (
-        name.startswith(".")
-        or name in ("group_vars", "host_vars", "vars_plugins")
-        or name.endswith(tuple(_ansible.get_setting("INVENTORY_IGNORE_EXTS")))
-        or any(re.search(pattern, name) for pattern in _ansible.get_setting("INVENTORY_IGNORE_PATTERNS"))
-    )
-
-
-def is_read_as_inventory(directory: str, *, sources: Iterable[str]) -> bool:
-    """Return whether Ansible reads the files of a directory as inventory, which can make it run commands.
-
-    Args:
-        directory: where the files are written.
-        sources: inventory sources of the run.
-    """
-    path = os.path.realpath(directory)
-    for source in map(os.path.realpath, sources):
-        if os.path.isdir(source) and os.path.commonpath([source, path]) == source:
-            names = os.path.relpath(path, source).split(os.sep)
-            return not any(_is_ignored(name) for name in names if name != os.curdir)
-    return False
-
-
 def explain_unsafe_directory(directory: str) -> str:
     return (
         f"Nothing was saved. Ansible reads the files in {directory} as inventory, and a snapshot comes from a host: "
@@ -108,7 +82,7 @@ def make_hidden_path(directory: str) -> str:
 def choose_safe_directory(directory: str, *, sources: Iterable[str]) -> str:
     """Replace a default directory by a hidden one if Ansible would read it as inventory. Keep any other directory."""
     is_default = os.path.basename(os.path.normpath(directory)) in DEFAULT_DIRECTORIES
-    if is_default and is_read_as_inventory(directory, sources=sources):
+    if is_default and _inventory_sources.is_read_as_inventory(directory, sources=sources):
         return make_hidden_path(directory)
     return directory
 
