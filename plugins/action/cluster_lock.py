@@ -205,8 +205,9 @@ class ActionModule(_host_action.HostAction):
         if self._task.check_mode or not lock.read_claim():
             return
         self.perform_other("quorate.kubernetes.cluster_records", {}, dict(task_vars))
-        absent = {*_run_plan.get_lost_hosts(task_vars), *_run_plan.get_left_out(task_vars)}
-        lock.finish(absent=sorted(absent))
+        if not _run_plan.has_stopped(task_vars):
+            absent = {*_run_plan.get_lost_hosts(task_vars), *_run_plan.get_left_out(task_vars)}
+            lock.finish(absent=sorted(absent))
         with contextlib.ExitStack() as stack:
             paths = [lock.get_renewer_file(host) for host in lock.find_held_hosts()]
             files = [stack.enter_context(path.open("r+b")) for path in paths]

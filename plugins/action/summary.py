@@ -93,17 +93,14 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
     changed_hosts = {change.host for change in changes}
     outdated = _describe_outdated_pods(topology, task_vars)
 
-    # A playbook that has observed no host has missed none.
-    hosts = set(topology["in_use"] if topology and _new_hosts.are_known() else ())
-    run = _run_plan.build_view(task_vars)["run"]
-    left_out = set(run["failed"])
-    lost = hosts.intersection([*run["absent"], *_run_plan.get_lost_hosts(task_vars)]) - left_out
+    hosts = _run_plan.list_observed_hosts(task_vars)
+    left_out = set(_run_plan.build_view(task_vars)["run"]["failed"])
+    lost = _run_plan.find_missing_hosts(task_vars)
 
     next_steps = []
     if left_out or lost:
         next_steps.append(REPAIR)
-    # Ansible goes on to this task after a refusal, if another host of that play was unreachable before.
-    has_stopped = bool(lost) and lost.issuperset(hosts.intersection(task_vars["ansible_play_hosts_all"]))
+    has_stopped = _run_plan.has_stopped(task_vars)
     if has_stopped:
         next_steps = [AFTER_STOP]
     elif not is_check:

@@ -12,7 +12,8 @@ import dataclasses
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _new_hosts, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
@@ -87,6 +88,30 @@ def get_left_out(variables: Mapping[str, Any]) -> list[str]:
 def get_lost_hosts(variables: Mapping[str, Any]) -> set[str]:
     """Return the hosts of the play that Ansible has dropped, because they failed or were unreachable."""
     return set(variables["ansible_play_hosts_all"]).difference(variables["ansible_play_hosts"])
+
+
+def find_missing_hosts(variables: Mapping[str, Any]) -> set[str]:
+    """Return the hosts of the cluster that were unreachable or have failed, except the workers that were left out."""
+    run = build_view(variables)["run"]
+    return list_observed_hosts(variables).intersection([*run["absent"], *get_lost_hosts(variables)]) - set(
+        run["failed"]
+    )
+
+
+def list_observed_hosts(variables: Mapping[str, Any]) -> set[str]:
+    """Return the hosts of the cluster, or none if the playbook has observed none."""
+    topology = _cluster_topology.find_topology(variables)
+    return set(topology["in_use"] if topology and _new_hosts.are_known() else ())
+
+
+def has_stopped(variables: Mapping[str, Any]) -> bool:
+    """Return whether no host has come to the last play.
+
+    Ansible goes on to that play after a refusal, if another host of the refused play was unreachable before.
+    """
+    missing = find_missing_hosts(variables)
+    expected = list_observed_hosts(variables).intersection(variables["ansible_play_hosts_all"])
+    return bool(missing) and missing.issuperset(expected)
 
 
 def without_left_out(hosts: Iterable[Any], variables: Mapping[str, Any]) -> list[Any]:

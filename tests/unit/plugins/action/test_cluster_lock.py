@@ -1,0 +1,38 @@
+"""What the release of the lock tells the history."""
+
+from __future__ import annotations
+
+import json
+from unittest import mock
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.action import cluster_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _new_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _lock_directory
+
+HOSTS = ["m1", "w1", "w2"]
+
+
+@pytest.mark.parametrize(
+    ("remaining", "endings"),
+    [
+        pytest.param(HOSTS, [{"absent": []}], id="all hosts have finished"),
+        pytest.param(["m1", "w1"], [{"absent": ["w2"]}], id="one was unreachable"),
+        pytest.param([], [], id="one was unreachable, and the others were refused"),
+    ],
+)
+def test_run_has_finished_only_if_a_host_has_come_to_its_end(remaining, endings):
+    _new_hosts.record_observation("m1", is_empty=False)
+    lock = _lock_directory.get_current()
+    lock.begin(_claim.Claim("run", {}), hosts=[])
+    variables = {
+        "cluster_topology": {"in_use": HOSTS},
+        "ansible_play_hosts_all": ["localhost", *HOSTS],
+        "ansible_play_hosts": ["localhost", *remaining],
+    }
+    action = mock.Mock(_task=mock.Mock(check_mode=False))
+    with lock.progress_file.open("rb") as progress:
+        cluster_lock.ActionModule._release(action, lock, variables)
+        assert [json.loads(line) for line in progress][1:] == endings
+    assert lock.read_claim() is None
