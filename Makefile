@@ -1,5 +1,5 @@
-# Every target installs what it needs. `make` lists them.
-.DEFAULT_GOAL := help
+# Every target installs what it needs. `make` lists the common ones, and `make help` all.
+.DEFAULT_GOAL := introduction
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .ONESHELL:
@@ -79,8 +79,9 @@ else
 	@:
 endif
 
-# These targets, and those that they depend on, also need the packages of the tests.
-test-lab test-long test-release test-all test-next checks test-packages molecule: FOR_TESTS := --tests
+.PHONY: check-test-machine
+check-test-machine: FOR_TESTS := --tests
+check-test-machine: check-machine ## the same for the tests, which need more packages
 
 .PHONY: demo
 demo: setup ## run an application on inventories/lab: a Helm chart with a volume, HTTPS and autoscaling
@@ -119,7 +120,7 @@ test: newest-ansible venv ## the linters and the unit tests; it needs no root, a
 	@QUORATE_TEST_SHORT=yes tests/gate/without_lab.sh $(BY_FILE) $(ARGS)
 
 .PHONY: test-lab
-test-lab: check-machine newest-ansible venv ## the tests with real binaries, and the main scenarios in containers; it needs root or sudo
+test-lab: check-test-machine newest-ansible venv ## the tests with real binaries, and the main scenarios in containers; it needs root or sudo
 	@QUORATE_TEST_SHORT=yes tests/gate/all.sh gate
 
 .PHONY: fast
@@ -129,24 +130,24 @@ fast: venv ## ruff and the quickest unit tests
 	pytest tests/unit/plugins -m "fast and not long and not lab" --quiet $(BY_FILE) $(ARGS)
 
 .PHONY: test-long
-test-long: check-machine ## the scenarios of the tier long, without the tests that are marked as release
+test-long: check-test-machine ## the scenarios of the tier long, without the tests that are marked as release
 	@$(MAKE) molecule SCENARIO=long RELEASE=no
 
 .PHONY: test-release
-test-release: check-machine ## the scenarios of the tier release
+test-release: check-test-machine ## the scenarios of the tier release
 	@$(MAKE) molecule SCENARIO=release
 
 .PHONY: test-all
-test-all: check-machine newest-ansible venv ## all checks and tests
+test-all: check-test-machine newest-ansible venv ## all checks and tests
 	@tests/gate/all.sh gate long release
 
 .PHONY: test-next
-test-next: check-machine venv ## the parts of test-all whose last pass is the oldest: MINUTES=60 SKIP="policies arm64"
+test-next: check-test-machine venv ## the parts of test-all whose last pass is the oldest: MINUTES=60 SKIP="policies arm64"
 	@names=$$($(SCENARIOS) list long release gate --skip="$(filter-out checks,$(SKIP))")
 	python -m tests.gate.next_scenarios --minutes="$(MINUTES)" $$names $(filter-out $(SKIP),checks)
 
 .PHONY: checks
-checks: check-machine newest-ansible venv ## all of test-all except the scenarios
+checks: check-test-machine newest-ansible venv ## all of test-all except the scenarios
 	@tests/gate/all.sh
 
 .PHONY: newest-ansible
@@ -185,7 +186,7 @@ importer: collection ## check the built collection with the importer of Galaxy a
 	@tests/gate/importer.sh
 
 .PHONY: test-packages
-test-packages: check-machine venv ## install the Debian packages that the lab and the tests need
+test-packages: check-test-machine venv ## install the Debian packages that the lab and the tests need
 	@$(LAB) setup --tests
 
 .PHONY: common-binaries
@@ -222,7 +223,7 @@ untimed-integration: integrated-binaries
 	@tests/gate/integration.sh -m untimed --numprocesses 2
 
 .PHONY: molecule
-molecule: check-machine venv ## test whole clusters: SCENARIO=name or tier (default: gate) FILE=test_name.py KEPT=yes
+molecule: check-test-machine venv ## test whole clusters: SCENARIO=name or tier (default: gate) FILE=test_name.py KEPT=yes
 	@names=$$($(SCENARIOS) list $(or $(SCENARIO),gate) --skip="$(filter-out checks,$(SKIP))" --files="$(FILE)")
 	$(MAKE) common-binaries
 	$(SCENARIOS) build $$names
@@ -329,6 +330,16 @@ collection: venv ## build the collection into dist/
 .PHONY: clean
 clean: ## remove virtual environments, caches and test results
 	rm -rf $(VENV) .cache dist .ansible .mypy_cache .pytest_cache .ruff_cache tests/output
+
+.PHONY: introduction
+introduction:
+	@echo "usage: make TARGET [NAME=value ...]"
+	echo
+	for target in cluster demo destroy fast test test-lab format; do
+	    awk -v target=$$target 'BEGIN {FS = ":.*## "} $$1 == target {printf "  %-9s %s\n", $$1, $$2}' Makefile
+	done
+	echo
+	echo "make help lists all targets."
 
 .PHONY: help
 help: ## list all targets
