@@ -10,6 +10,7 @@ action_groups:
     - adoption_plan
     - api_clients_info
     - api_servers_info
+    - applications_info
     - artifacts
     - audit_log_info
     - authorities

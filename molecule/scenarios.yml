@@ -31,6 +31,10 @@ trial:
   binaries: [previous_kubernetes, busybox, local_path_provisioner]
   setup: [begin]
 
+drains:
+  tier: long
+  binaries: [previous_kubernetes]
+
 rotate:
   tier: long
   former_names: [team]

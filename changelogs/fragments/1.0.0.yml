@@ -11,6 +11,7 @@ major_changes:
   - Applications - local volumes, LoadBalancer addresses, Gateway API and Ingress are built in. The inventory can name your own add-ons and Helm charts.
   - Hosts - playbooks add, reboot, remove, expel and reset hosts, and replace dead etcd members.
   - Upgrades - ``upgrade`` reports what would break, runs the new control plane on trial with a rollback, and tests one worker first.
+  - Drains - they keep the last ready replica of an application until another is ready. Previews and summaries name the applications that are down.
   - Certificates - playbooks renew certificates, rotate CAs and keys, and lock out a former administrator.
   - Backups - ``backup`` saves etcd and the keys, also to a bucket, and ``drill`` tests them.
   - Recovery - ``restore`` rebuilds a cluster from a snapshot or its last etcd member, also at new addresses. ``restore_objects`` brings back one namespace.

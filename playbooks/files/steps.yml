@@ -91,6 +91,7 @@ order:
   - {name: Find the leaders of the controllers, run: masters/try_leaders, hosts: changes.interrupt_control_plane, unless: survey.other_version}
   - {name: Decide the order, run: cluster/order, once: changes.need_order}
   - {name: Write the order into a file, run: upgrade/write_order, once: cluster.masters, needs: run.has_order_file}
+  - {name: Read which applications are ready, run: workers/read_applications, once: changes.stop_pods}
 
 etcd:
   - {name: Bootstrap etcd, run: etcd/bootstrap, hosts: changes.bootstrap_etcd}
@@ -181,6 +182,7 @@ finish:
   - {name: Look for a canary that stays cordoned, run: upgrade/check_canaries, once: survey.workers_without_node, unless: run.is_check}
 
 after_changes:
+  - {name: Wait until the applications are ready again, run: workers/await_applications, once: cluster.hosts, needs: run.has_ready_applications}
   - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}
   - {name: Send what the run has changed to the backup storage, run: pki/send_state, hosts: cluster.with_remote}
   # Last, so that a check that fails writes no plan.

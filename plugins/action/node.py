@@ -13,8 +13,14 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _implied_changes, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _api,
+    _applications,
+    _implied_changes,
+    _journal,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -45,6 +51,8 @@ def merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:
             old_entries = earlier.get(key) or []
             new_entries = [entry for entry in latest.get(key) or [] if entry not in old_entries]
             result[key] = [*old_entries, *new_entries]
+    if "downtime" in earlier:
+        result["downtime"] = {**earlier["downtime"], **latest.get("downtime", {})}
     return result
 
 
@@ -80,7 +88,14 @@ class ActionModule(_api.ApiAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = self.get_host_arguments()
+        if arguments.get("state") in ("drained", "uncordoned"):
+            # They read workloads and relabel pods, also in playbooks that update no RBAC rule.
+            self.GROUP = _api.INSTALLER_GROUP
         result = self._run(arguments, task_vars)
+        downtime = result.get("downtime") or {}
+        _applications.note_downtime(downtime)
+        for name, reason in downtime.items():
+            self._display.warning(to_one_line(f"The last ready pod of {name} was evicted, because {reason}."))
         if result.get("changed"):
             _note_changes(
                 self.notes,
@@ -104,7 +119,11 @@ class ActionModule(_api.ApiAction):
             return {**plan, "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
         timeout = float(arguments.get("wait_timeout", 300))
         result = self.poll(
-            {**arguments, "identity": identity}, task_vars=task_vars, timeout=timeout, merge=merge_results
+            {**arguments, "identity": identity},
+            task_vars=task_vars,
+            timeout=timeout,
+            merge=merge_results,
+            tells_waited=True,
         )
         return _results.add_deprecated_names("node", result)
 

@@ -11,6 +11,7 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _applications,
     _base,
     _contact,
     _journal,
@@ -126,6 +127,7 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
         outside=hosts.difference(task_vars["ansible_play_hosts_all"]) if task_vars.get("ansible_limit") else (),
         has_hooks=bool(topology and topology["hooks"]),
         done=[line for line in arguments["done"] if line],
+        applications=_applications.format_notes(is_check=is_check),
         outdated=outdated,
         then=next_steps,
     )

@@ -150,6 +150,29 @@ options:
       - With O(state=uncordoned), uncordon the nodes, also those that a user cordoned.
     type: bool
     default: false
+  last_replica:
+    description:
+      - What a drain does with the last ready pod of a Deployment, StatefulSet or ReplicaSet that has several replicas and no PodDisruptionBudget.
+      - The wait takes at most half of O(wait_timeout). It ends early if no other pod can become ready.
+      - Drains that run at the same time protect these pods only if they run on the same host.
+    type: str
+    choices:
+      wait: Waits until another pod is ready. If none is, evicts the pod, and names the workload in RV(downtime).
+      stop: Waits likewise. If no other pod is ready then, the drain fails.
+      evict: Does not wait, like C(kubectl drain).
+    default: wait
+  surge:
+    description:
+      - Start the replacement for the pod of a Deployment with one replica first, and wait for it as O(last_replica) says.
+      - This needs a strategy that allows a second pod, and volumes that two nodes can use.
+      - The old pod is taken out of its ReplicaSet meanwhile. A drain that fails puts it back, and so does O(state=uncordoned).
+    type: bool
+    default: false
+  waited:
+    description:
+      - Internal. Seconds that earlier executions of the task have taken. The action plugin sets it.
+    type: float
+    default: 0
   uncordon_on_failure:
     description:
       - Uncordon the nodes if they could not be drained.
@@ -222,6 +245,11 @@ stayed:
   returned: when O(state=drained)
   type: list
   elements: str
+downtime:
+  description: Why the last ready pod of a workload was evicted, by the name of the workload.
+  returned: when O(state=drained), except in check mode
+  type: dict
+  sample: {StatefulSet shop/database: it has one replica}
 blocked:
   description: Pods in RV(evicted) whose eviction a PodDisruptionBudget would block now, and why.
   returned: when O(state=drained) in check mode
@@ -285,6 +313,9 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "ignore_daemonsets": {"type": "bool", "default": True},
     "delete_emptydir_data": {"type": "bool", "default": False},
     "force": {"type": "bool", "default": False},
+    "last_replica": {"type": "str", "choices": ["wait", "stop", "evict"], "default": "wait"},
+    "surge": {"type": "bool", "default": False},
+    "waited": {"type": "float", "default": 0},
     "uncordon_on_failure": {"type": "bool", "default": False},
 }
 
@@ -325,6 +356,9 @@ def uncordon(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
             pods = _drain_apply.list_pods_on_nodes(nodes.client, names)
             waiting = _drain_plan.describe_not_ready_again(options["wait_pods"], pods, since=options["wait_pods_since"])
         if not waiting:
+            # First, because only the cordon tells the next run that this one was killed.
+            if options["state"] == "uncordoned" and nodes.plan(nodes.read()):
+                _node_drain.put_back_released_pods(nodes)
             nodes.change()
         return waiting
 
@@ -384,6 +418,8 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     if result["waiting"] and nodes.is_last_call:
         result["failed"] = True
         result["msg"] = _node_plan.format_wait_failure(state, result["waiting"], seconds=parameters["wait_timeout"])
+        if state == "drained":
+            result["msg"] += f" {_node_drain.MORE_TIME}"
     return result
 
 

@@ -27,6 +27,7 @@ SETTINGS: dict[str, Callable[[str], dict]] = {
     "events": lambda store: {"cluster_events_store": store},
     "kubelet_flag": lambda number: {"workers_kubelet_flags": {"v": int(number)}},
     "minor": lambda minor: {"cluster_version": _component_table.versions(minor)["kubernetes"]},
+    "drain": lambda word: {"workers_drain": word, "workers_drain_surge": word},
     "reserve": lambda word: {"workers_reserve_resources": word},
     "token_version": lambda number: {"cluster_pools": {"web": {**POOL, "token_version": int(number)}}},
 }

@@ -10,7 +10,13 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_plan, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _client,
+    _drain_plan,
+    _readiness,
+    _replica_guard,
+    _replicas,
+)
 
 POLL_SECONDS = 0.25
 SLOW_POLL_SECONDS = 1.0
@@ -26,14 +32,26 @@ class _Attempts:
 
 
 class Drainer:
-    """Drains several nodes together."""
+    """Drains several nodes together.
+
+    Attributes:
+        downtime: why the last ready pod of a workload was evicted, by the name of the workload.
+    """
 
     def __init__(
-        self, client: _client.Client, *, options: _drain_plan.DrainOptions, grace_period: Optional[int]
+        self,
+        client: _client.Client,
+        *,
+        options: _drain_plan.DrainOptions,
+        grace_period: Optional[int],
+        guard: _replica_guard.ReplicaGuard,
     ) -> None:
         self._client = client
         self._options = options
         self._grace_period = grace_period
+        self._guard = guard
+        self.downtime: dict[str, str] = {}
+        self._pods: dict[str, Mapping[str, Any]] = {}
         self._attempts: dict[str, _Attempts] = {}
         self._accepted: dict[str, str] = {}
         self._daemon_sets: Optional[frozenset[tuple[str, str]]] = None
@@ -49,9 +67,9 @@ class Drainer:
             self._daemon_sets = frozenset(
                 _get_key(entry) for entry in self._client.list_objects(_client.DAEMON_SETS.path())
             )
+        self._pods = {pod["metadata"]["uid"]: pod for pod in self._list_pods(nodes)}
         return [
-            _drain_plan.decide(pod, options=self._options, daemon_sets=self._daemon_sets)
-            for pod in self._list_pods(nodes)
+            _drain_plan.decide(pod, options=self._options, daemon_sets=self._daemon_sets) for pod in self._pods.values()
         ]
 
     def list_daemonset_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[str]:
@@ -134,9 +152,19 @@ class Drainer:
             began = time.monotonic()
             if began < self._attempts.get(decision.uid, _Attempts()).due:
                 return
-            self._evict(decision)
+            self._evict_unless_held(decision)
             if decision.uid not in self._accepted and time.monotonic() >= max(deadline, began + SLOW_POLL_SECONDS):
                 return
+
+    def _evict_unless_held(self, decision: _drain_plan.PodDecision) -> None:
+        pod = self._pods[decision.uid]
+        with self._guard.judge(pod) as verdict:
+            if verdict.hold:
+                self._attempts[decision.uid] = _Attempts(due=time.monotonic() + SLOW_POLL_SECONDS, cause=verdict.hold)
+                return
+            self._evict(decision)
+        if verdict.downtime and decision.uid in self._accepted:
+            self.downtime[str(_replicas.find_workload(pod))] = verdict.downtime
 
     def _evict(self, decision: _drain_plan.PodDecision) -> None:
         path = _client.PODS.path(name=decision.name, namespace=decision.namespace) / "eviction"

@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness, _replicas
 
 EVICT = "evict"
 LEAVE = "leave"
@@ -98,7 +98,8 @@ def _choose_action(
         return AWAIT, "it is being deleted"
     if from_daemon_set:
         return REFUSE, f"the DaemonSet {owner['name']} would recreate it at once; set ignore_daemonsets"
-    if (not owner or owner.get("kind") == "DaemonSet") and not options.force:
+    is_recreated = (owner and owner.get("kind") != "DaemonSet") or _replicas.get_released_hash(pod)
+    if not is_recreated and not options.force:
         lack = f"its DaemonSet {owner['name']} is gone" if owner else "it has no controller"
         return (
             REFUSE,
@@ -136,7 +137,9 @@ def list_ready_daemonset_pods(pods: Iterable[Mapping[str, Any]]) -> list[str]:
     They stay on a drained node, and must be ready again before the node is uncordoned.
     """
     return sorted(
-        format_pod_name(pod) for pod in pods if _find_controller(pod).get("kind") == "DaemonSet" and _is_ready(pod)
+        format_pod_name(pod)
+        for pod in pods
+        if _find_controller(pod).get("kind") == "DaemonSet" and _replicas.is_ready(pod)
     )
 
 
@@ -160,7 +163,7 @@ def describe_not_ready_again(
         if name not in by_name:
             continue
         pod = by_name[name]
-        if not _is_ready(pod) or any(started < rebooted for started in _list_container_starts(pod)):
+        if not _replicas.is_ready(pod) or any(started < rebooted for started in _list_container_starts(pod)):
             lines.append(f"pod {name}: it is not ready again")
     return lines
 
@@ -169,12 +172,6 @@ def _list_container_starts(pod: Mapping[str, Any]) -> list[str]:
     """Return when the running containers of a pod were started, as the API writes times."""
     states = [status.get("state") or {} for status in (pod.get("status") or {}).get("containerStatuses") or []]
     return [str(state["running"].get("startedAt")) for state in states if state.get("running")]
-
-
-def _is_ready(pod: Mapping[str, Any]) -> bool:
-    return (
-        not pod["metadata"].get("deletionTimestamp") and _readiness.get_condition(pod, "Ready").get("status") == "True"
-    )
 
 
 def format_pod_name(pod: Mapping[str, Any]) -> str:
@@ -190,7 +187,7 @@ def describe_blocking_budgets(pod: Mapping[str, Any], budgets: Iterable[Mapping[
     status = pod.get("status") or {}
     if status.get("phase") == "Pending" or pod["metadata"].get("deletionTimestamp"):
         return []
-    covering = [budget for budget in budgets if _covers(budget, pod)]
+    covering = [budget for budget in budgets if covers(budget, pod)]
     if len(covering) > 1:
         names = ", ".join(_format_budget_name(budget) for budget in covering)
         return [
@@ -221,7 +218,8 @@ def _describe_shortage(budget: Mapping[str, Any]) -> str:
     )
 
 
-def _covers(budget: Mapping[str, Any], pod: Mapping[str, Any]) -> bool:
+def covers(budget: Mapping[str, Any], pod: Mapping[str, Any]) -> bool:
+    """Return whether a PodDisruptionBudget applies to a pod."""
     if budget["metadata"].get("namespace") != pod["metadata"].get("namespace"):
         return False
     selector = (budget.get("spec") or {}).get("selector")

@@ -140,14 +140,14 @@ class NodeEditor:
             ) from error
         return pending()
 
-    def change_with_retries(self, *, state: str = "", timeout: float | None = None) -> list[str]:
+    def change_with_retries(self) -> list[str]:
         """Like L(change), but through transient errors. Return the last one when the time is over."""
 
         def try_change() -> list[str]:
-            self.change(state=state)
+            self.change()
             return []
 
-        return self.wait(try_change, timeout=timeout)
+        return self.wait(try_change)
 
     def build_result(self, waiting: Iterable[str] = ()) -> dict[str, Any]:
         return {**_node_plan.build_result(self.done), "waiting": list(waiting)}

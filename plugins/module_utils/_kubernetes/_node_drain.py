@@ -20,12 +20,18 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _drain_plan,
     _node_apply,
     _node_plan,
+    _replica_guard,
+    _surge,
 )
 
 ROUND_SECONDS = 10.0
 """The nodes are read again after this time, because a kubelet may die during the drain."""
 UNCORDON_SECONDS = 60.0
 """For the uncordon after a drain whose own time is over."""
+MORE_TIME = (
+    "To allow more time, raise workers_drain_timeout (remove_drain_timeout for the playbook remove, "
+    "wait_timeout for the module)."
+)
 
 
 def preview_drain(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
@@ -66,17 +72,18 @@ def drain_nodes(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
     except (_client.KubernetesError, _node_plan.NodeError) as error:
         # Also after a refusal: a new pod can appear between two calls of one long wait. The node is already cordoned
         # then.
-        still_cordoned = _uncordon_after_failure(nodes)
+        still_cordoned = _clean_up_after_failure(nodes)
         if still_cordoned:
             raise _node_plan.NodeError(f"{error} {still_cordoned[0]}") from error
         raise
     if waiting and nodes.is_last_call:
-        waiting = [*_uncordon_after_failure(nodes), *waiting]
+        waiting = [*_clean_up_after_failure(nodes), *waiting]
     return {
         **_node_plan.build_result(nodes.done, pods=drainer.evicted),
         "left": [],
         "daemonset_pods": [],
         **at_start,
+        "downtime": drainer.downtime,
         "waiting": waiting,
     }
 
@@ -90,18 +97,41 @@ def _may_evict(nodes: _node_apply.NodeEditor, drainer: _drain_apply.Drainer) -> 
     return any(decision.action == _drain_plan.EVICT for decision in decisions)
 
 
-def _uncordon_after_failure(nodes: _node_apply.NodeEditor) -> list[str]:
-    """Uncordon the nodes if the task asks for that. Return why that has failed too, if it has."""
-    if not nodes.options["uncordon_on_failure"]:
-        return []
+def put_back_released_pods(nodes: _node_apply.NodeEditor) -> None:
+    """Undo what a failed or killed drain has begun with the option surge."""
     try:
-        problems = nodes.change_with_retries(state="uncordoned", timeout=UNCORDON_SECONDS)
+        pods = _drain_apply.list_pods_on_nodes(nodes.client, [node.name for node in nodes.wanted])
+    except _client.KubernetesError as error:
+        if error.status != 403:
+            raise
+        # An API server that starts forbids everything. Otherwise the task has an identity that may only change nodes.
+        nodes.client.wait_ready(0)
+    else:
+        _surge.put_back(nodes.client, pods)
+
+
+def _clean_up_after_failure(nodes: _node_apply.NodeEditor) -> list[str]:
+    """Put released pods back, and uncordon the nodes if the task asks for that. Return why that has failed too."""
+    uncordons = nodes.options["uncordon_on_failure"]
+    if not uncordons and not nodes.options["surge"]:
+        return []
+
+    def clean_up() -> list[str]:
+        # Without the option, a killed drain may have left some. It has left its cordon too.
+        if nodes.options["surge"] or nodes.plan(nodes.read(), state="uncordoned"):
+            put_back_released_pods(nodes)
+        if uncordons:
+            nodes.change(state="uncordoned")
+        return []
+
+    try:
+        problems = nodes.wait(clean_up, timeout=UNCORDON_SECONDS)
     except _client.KubernetesError as error:
         problems = [str(error)]
     except _node_plan.NodeError:
         # The node does not exist.
         problems = []
-    return [f"Uncordoning failed, so the nodes may still be cordoned: {problem}" for problem in problems]
+    return [f"Cleaning up failed, so the nodes may still be cordoned: {problem}" for problem in problems]
 
 
 def _select_nodes(nodes: _node_apply.NodeEditor, live: Mapping[str, Mapping[str, Any]]) -> list[Mapping[str, Any]]:
@@ -111,7 +141,15 @@ def _select_nodes(nodes: _node_apply.NodeEditor, live: Mapping[str, Mapping[str,
 def _build_drainer(nodes: _node_apply.NodeEditor) -> _drain_apply.Drainer:
     values = {field.name: nodes.options[field.name] for field in dataclasses.fields(_drain_plan.DrainOptions)}
     options = _drain_plan.DrainOptions(**values)
-    return _drain_apply.Drainer(nodes.client, options=options, grace_period=nodes.options["grace_period"])
+    guard = _replica_guard.ReplicaGuard(
+        nodes.client,
+        last_replica=nodes.options["last_replica"],
+        surge=nodes.options["surge"],
+        # The pods that were held need the other half to terminate.
+        seconds=nodes.options["wait_timeout"] / 2,
+        since=time.time() - nodes.options["waited"],
+    )
+    return _drain_apply.Drainer(nodes.client, options=options, grace_period=nodes.options["grace_period"], guard=guard)
 
 
 def _plan_drain(

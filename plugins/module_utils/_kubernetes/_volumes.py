@@ -67,9 +67,19 @@ def _select_nodes(term: KubernetesObject, by_hostname: Mapping[str, list[Kuberne
                 yield node["name"]
     elif labels or fields:
         for node in itertools.chain.from_iterable(by_hostname.values()):
-            values = {**(node.get("labels") or {}), "metadata.name": node["name"]}
-            if all(_may_match(requirement, values.get(requirement["key"])) for requirement in (*labels, *fields)):
+            if _matches_term(term, node):
                 yield node["name"]
+
+
+def matches_node(selector: KubernetesObject, node: KubernetesObject) -> bool:
+    """Return whether a node may meet the required node affinity of a volume or a pod."""
+    return any(_matches_term(term, node["metadata"]) for term in selector.get("nodeSelectorTerms") or ())
+
+
+def _matches_term(term: KubernetesObject, metadata: KubernetesObject) -> bool:
+    values = {**(metadata.get("labels") or {}), "metadata.name": metadata["name"]}
+    requirements = [*(term.get("matchExpressions") or ()), *(term.get("matchFields") or ())]
+    return all(_may_match(requirement, values.get(requirement["key"])) for requirement in requirements)
 
 
 def _list_required_values(requirements: Iterable[KubernetesObject], key: str) -> list[str]:

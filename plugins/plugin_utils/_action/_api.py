@@ -130,6 +130,7 @@ class ApiAction(_host_action.HostAction):
         task_vars: dict[str, Any],
         timeout: float,
         merge: Callable[[Result, Result], Result],
+        tells_waited: bool = False,
     ) -> Result:
         """Run the module repeatedly until it waits for nothing, and print what it waits for.
 
@@ -138,6 +139,7 @@ class ApiAction(_host_action.HostAction):
             task_vars: variables of the task.
             timeout: total time to wait in seconds.
             merge: merges the result so far with the next one.
+            tells_waited: whether the module gets the seconds so far, in its option C(waited).
         """
         short_name = self._task.action.rsplit(".", 1)[-1]
         module = f"quorate.kubernetes.{short_name}"
@@ -147,6 +149,8 @@ class ApiAction(_host_action.HostAction):
             if executions > 1:
                 _host_action.count_execution(self, kind=_executions.REPEAT, name=module)
             module_args = {**arguments, "wait_part": {"seconds": seconds, "last": is_last}}
+            if tells_waited:
+                module_args["waited"] = time.monotonic() - start_time
             latest = self._execute_module(module_name=module, module_args=module_args, task_vars=task_vars)
             merged = merge(result, latest) if result else latest
             result = {**merged, "executions": executions}

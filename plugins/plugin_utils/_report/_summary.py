@@ -76,6 +76,7 @@ class Run:
         outside: the hosts outside of the limit.
         has_hooks: whether the inventory has hooks.
         done: what the playbook has to say.
+        applications: the lines about those that were or are down.
         outdated: which pods still have to be replaced.
         then: what to do next.
     """
@@ -90,6 +91,7 @@ class Run:
     outside: Collection[str] = ()
     has_hooks: bool = False
     done: Sequence[str] = ()
+    applications: Sequence[str] = ()
     outdated: Sequence[str] = ()
     then: Sequence[str] = ()
 
@@ -121,6 +123,7 @@ def format_summary(run: Run) -> list[str]:
     if downtimes := _restarts.summarize(_collect_restarts(run.changes)):
         lines.append("Downtime:")
         lines.extend(f"  {line}" for line in downtimes)
+    lines.extend(run.applications)
     lines.extend(run.done)
     lines.extend(f"Not in effect yet: {line}" for line in run.outdated[:SHOWN_LINES])
     if run.has_hooks:

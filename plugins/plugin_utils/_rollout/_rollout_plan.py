@@ -189,6 +189,10 @@ class HostPlan:
         return bool(self.replaces_runtime or self.renumbers or self.outdated_pods or self.rebuilds_runtime)
 
     @property
+    def stops_pods(self) -> bool:
+        return bool(self.reboot) or (self.interrupts_node and (self.drained_for_restart or self.ends_pods))
+
+    @property
     def interrupts_node(self) -> bool:
         return bool(self.reboot) or _has_restart(self.node)
 

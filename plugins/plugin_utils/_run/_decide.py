@@ -295,6 +295,7 @@ def plan_changes(
         resume_reboot=select(lambda plan: plan.rebooted and not plan.reboot),
         interrupt_etcd=[name for name in interrupt_etcd if name in topology["etcd"]],
         interrupt_control_plane=[name for name in interrupt_control_plane if name in topology["masters"]],
+        stop_pods=[name for name in topology["nodes"] if name in hosts and hosts[name].stops_pods],
         need_order=select(lambda plan: plan.needs_order),
     )
 

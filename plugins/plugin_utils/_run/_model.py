@@ -139,6 +139,7 @@ class Changes:
     resume_reboot: Hosts = ()
     interrupt_etcd: Hosts = ()  # restart or reboot, so their order depends on the leader
     interrupt_control_plane: Hosts = ()
+    stop_pods: Hosts = ()  # nodes that are drained or rebooted, or end their pods
     need_order: Hosts = ()
     verify: Hosts = ()  # observed again at the end
 

@@ -13,7 +13,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _new_hosts, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _applications, _new_hosts, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
@@ -62,6 +62,7 @@ def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:
         "has_hooks": not set(plan["cluster"]["hooks"]).isdisjoint(variables.get("__cluster_hooks") or ()),
         "has_order_file": bool(variables.get("upgrade_plan_file")),
         "has_planned": "changes" in plan["decided"] or nothing_to_compare,
+        "has_ready_applications": _applications.has_ready(),
         "is_check": bool(variables.get("ansible_check_mode")),
         "nodes": [name for name in survey["nodes"] if name not in failed_set],
     }

@@ -22,6 +22,8 @@
     state: drained
     delete_emptydir_data: "{{ workers_drain_emptydir | default(true) }}"
     force: "{{ workers_drain_unmanaged | default(false) }}"
+    last_replica: "{{ workers_drain_last_replica | default(omit) }}"
+    surge: "{{ workers_drain_surge | default(omit) }}"
     uncordon_on_failure: true
     wait_timeout: "{{ workers_drain_timeout | default(300) }}"
   when: __pools_drains and __pools_now.nodes | length > 0

@@ -29,6 +29,14 @@
     - lookup('quorate.kubernetes.plan', 'survey').maybe_canaries | length > 0
     - (__pools_plan.batches + __pools_plan.not_ready) | length > 0
 
+- name: Read which applications are ready
+  quorate.kubernetes.applications_info:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    drained_nodes: "{{ __pools_plan.batches }}"
+  when: __pools_drains and __pools_plan.batches | length > 0
+
 - name: Update each canary
   ansible.builtin.include_tasks: update_canary.yml
   loop: "{{ __pools_plan.batches | select('subset', __pools_plan.canaries) | list }}"

@@ -104,6 +104,20 @@ argument_specs:
           - Whether to evict pods without a controller. Nothing creates them again.
         type: bool
         default: false
+      workers_drain_last_replica:
+        description:
+          - What a drain does with the last ready replica of an application that has several, and no PodDisruptionBudget. Also for C(remove) and pools.
+          - V(wait) waits for another ready replica, for at most half of the timeout of the drain. If none comes, it evicts the pod with a warning.
+          - V(stop) waits likewise, but then stops the run. V(evict) does not wait.
+        type: str
+        choices: [wait, stop, evict]
+        default: wait
+      workers_drain_surge:
+        description:
+          - Whether a drain starts the new pod of a Deployment with one replica before it evicts the old one. Also for C(remove) and pools.
+          - The strategy of the Deployment has to allow a second pod, and two nodes have to be able to use its volumes.
+        type: bool
+        default: false
       workers_batch:
         description:
           - Running workers that are changed at the same time. A number, or a percentage.

@@ -16,6 +16,8 @@
     state: drained
     delete_emptydir_data: "{{ workers_drain_emptydir }}"
     force: "{{ workers_drain_unmanaged }}"
+    last_replica: "{{ workers_drain_last_replica }}"
+    surge: "{{ workers_drain_surge }}"
     uncordon_on_failure: true
     wait_timeout: "{{ workers_drain_timeout }}"
   # The certificate of this task may change every node, so no worker gets it.

@@ -338,6 +338,19 @@ class Server(Member):
             "unread": [],
         }
 
+    def applications_info(self, given):
+        """A test may write the applications into /applications.json of a master, each with its node and its state."""
+        self._server(given)
+        path = self.path("/applications.json")
+        applications = json.loads(path.read_text()) if path.exists() else {"Deployment kube-system/coredns": {}}
+        if given.get("moment") == "after":
+            broken = [name for name in given["wait_ready"] if applications[name].get("breaks")]
+            return {"waiting": [f"{name}: 0 of 1 pods are ready" for name in broken]}
+        options = {node: entry for batch in given.get("batches", ()) for node, entry in batch.items()}
+        nodes = {name: one["node"] for name, one in applications.items() if one.get("node") in options}
+        down = [name for name, node in nodes.items() if not (options[node]["drained"] and options[node]["surge"])]
+        return {"ready": list(applications), "downtime": dict.fromkeys(down, "it has one replica")}
+
     def audit_log_info(self, given):
         # Few runs need it.
         from ansible_collections.quorate.kubernetes.plugins.modules.audit_log_info import ClientFinder

@@ -285,6 +285,13 @@ def wait_for(condition: Callable[[], bool], *, description: str, timeout: float 
 
 
 @contextlib.contextmanager
+def run_scheduler(cluster: Cluster) -> Iterator[None]:
+    flags = [f"--kubeconfig={cluster.kubeconfig}", "--leader-elect=false", "--secure-port=0"]
+    with _process(cluster.folder, [str(program("kubernetes", "kube-scheduler")), *flags]):
+        yield
+
+
+@contextlib.contextmanager
 def start_cluster(
     folder: Path,
     *,

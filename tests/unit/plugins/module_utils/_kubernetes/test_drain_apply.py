@@ -7,7 +7,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply, _drain_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _client,
+    _drain_apply,
+    _drain_plan,
+    _replica_guard,
+)
 from tests.clock import Clock
 
 NODE = {"metadata": {"name": "w1"}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}
@@ -68,7 +73,9 @@ def draining(api: FakeApi, monkeypatch: pytest.MonkeyPatch) -> _drain_apply.Drai
     monkeypatch.setattr(_drain_apply, "time", Clock())
     monkeypatch.setattr(_drain_apply, "POLL_SECONDS", 0.01)
     monkeypatch.setattr(_drain_plan, "BACKOFF_SECONDS", (0.02,))
-    return _drain_apply.Drainer(api, options=_drain_plan.DrainOptions(), grace_period=None)  # type: ignore[arg-type]
+    client: Any = api
+    guard = _replica_guard.ReplicaGuard(client, last_replica="wait", surge=False, seconds=0, since=0)
+    return _drain_apply.Drainer(client, options=_drain_plan.DrainOptions(), grace_period=None, guard=guard)
 
 
 @pytest.mark.parametrize(

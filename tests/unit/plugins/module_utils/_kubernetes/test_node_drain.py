@@ -155,7 +155,7 @@ def test_failure_says_what_holds_the_pod(
     server.fail(EVICTION, status, until=FOR_EVER)
     result = server.run(wait_timeout=60)
     assert result["failed"]
-    assert all(word in result["msg"] for word in ["pod shop/web: ", *words]), result["msg"]
+    assert all(word in result["msg"] for word in ["pod shop/web: ", "workers_drain_timeout", *words]), result["msg"]
     assert not server.cordoned
 
 

@@ -114,11 +114,13 @@ def test_survey():
             ["change_nodes", "need_order"],
             id="uncordoned after its restart",
         ),
-        pytest.param("w1", HostPlan(reboot="kernel", rebooted=True), ["need_order"], id="worker reboots again"),
+        pytest.param(
+            "w1", HostPlan(reboot="kernel", rebooted=True), ["stop_pods", "need_order"], id="worker reboots again"
+        ),
         pytest.param(
             "m1",
             HostPlan(reboot="kernel"),
-            ["interrupt_etcd", "interrupt_control_plane", "need_order"],
+            ["interrupt_etcd", "interrupt_control_plane", "stop_pods", "need_order"],
             id="master reboots",
         ),
         pytest.param("w1", HostPlan(rebooted=True), ["resume_reboot"], id="interrupted after the reboot"),

@@ -1,0 +1,2 @@
+---
+workers_drain_surge: true

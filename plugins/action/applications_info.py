@@ -1,0 +1,83 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module applications_info. It says which nodes lose their pods, and notes the results."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _applications, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+
+WAIT_SECONDS = 60
+
+
+def _read_drain_options(variables: Mapping[str, Any], *, is_drained: bool) -> dict[str, Any]:
+    defaults = _expressions.load_role_defaults()
+    last_replica = variables.get("workers_drain_last_replica", defaults["workers_drain_last_replica"])
+    surge = variables.get("workers_drain_surge", defaults["workers_drain_surge"])
+    return {"drained": is_drained, "last_replica": str(last_replica), "surge": boolean(surge)}
+
+
+def _list_planned_batches(task_vars: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Return the batches of nodes whose pods the plan stops, with the options of each node."""
+    plan = _run_plan.load()
+    hosts = _cluster_topology.get_hosts(task_vars)
+    batches: dict[int, dict[str, Any]] = {}
+    for host in plan.changes.stop_pods:
+        if step := plan.order.node_steps.get(host):
+            options = _read_drain_options(task_vars["hostvars"][host], is_drained=step["drained"])
+            batches.setdefault(step["batch"], {})[hosts[host]["name"]] = options
+    return list(batches.values())
+
+
+class ActionModule(_api.ApiAction):
+    """Run the module, and note its result for the summary. A cluster whose API is broken still has to be repaired."""
+
+    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        try:
+            is_after = self._task.args.get("moment") == "after"
+            result = self._read_after(task_vars) if is_after else self._read_before(task_vars)
+        except (AnsibleError, _authority.AuthorityError) as error:
+            result = {"failed": True, "msg": str(error)}
+        if result.get("failed") or result.get("unreachable"):
+            _applications.note_problem(str(result.get("msg")))
+            return {"changed": False, "executions": result.get("executions", 0)}
+        return result
+
+    def _read_before(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        if self._task.check_mode:
+            result = self._run(task_vars, timeout=0, batches=self._list_batches(task_vars))
+            _applications.note_downtime(result.get("downtime") or {})
+            return result
+        if _applications.has_ready():
+            return {"changed": False, "executions": 0}
+        result = self._run(task_vars, timeout=0)
+        if result.get("ready"):
+            _run_folder.write(_applications.READY, result["ready"])
+        return result
+
+    def _read_after(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        timeout = float(self._task.args.get("wait_timeout", WAIT_SECONDS))
+        result = self._run(task_vars, timeout=timeout, wait_ready=_run_folder.read(_applications.READY, []))
+        _applications.note_not_ready(result.get("waiting") or ())
+        return result
+
+    def _list_batches(self, task_vars: Mapping[str, Any]) -> list[dict[str, Any]]:
+        drained_nodes = self._task.args.get("drained_nodes")
+        if drained_nodes is None:
+            return _list_planned_batches(task_vars)
+        options = _read_drain_options(task_vars["hostvars"][task_vars["inventory_hostname"]], is_drained=True)
+        return [dict.fromkeys(batch, options) for batch in drained_nodes]
+
+    def _run(self, task_vars: dict[str, Any], *, timeout: float, **options: Any) -> dict[str, Any]:
+        arguments = {**self.get_host_arguments(), **options, "identity": self.identity(task_vars)}
+        return self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=lambda _earlier, latest: latest)

@@ -1,0 +1,123 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: predicts which workloads have no ready pod while nodes are drained or rebooted."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any, Optional
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _drain_plan,
+    _readiness,
+    _replica_guard,
+    _replicas,
+    _surge,
+    _volumes,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._replicas import KubernetesObject
+
+Batch = Mapping[str, Mapping[str, Any]]
+"""Nodes that lose their pods together. Each has C(drained), and the options C(last_replica) and C(surge)."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Application:
+    """A workload whose ready pods are all on the nodes of one batch.
+
+    Attributes:
+        workload: its object.
+        ready: its ready pods.
+        others: its other pods.
+        budgets: the PodDisruptionBudgets of its namespace.
+        claims: the PersistentVolumeClaims of each ready pod, by the name of the pod.
+        volumes: the PersistentVolumes of these claims, by name.
+    """
+
+    workload: KubernetesObject
+    ready: Sequence[KubernetesObject]
+    others: Sequence[KubernetesObject] = ()
+    budgets: Sequence[KubernetesObject] = ()
+    claims: Mapping[str, Sequence[KubernetesObject]] = dataclasses.field(default_factory=dict)
+    volumes: Mapping[str, KubernetesObject] = dataclasses.field(default_factory=dict)
+
+
+def find_common_batch(ready: Sequence[KubernetesObject], batch_by_node: Mapping[str, Batch]) -> Optional[Batch]:
+    """Return the batch that has all of these pods, if there is one."""
+    nodes = [pod["spec"]["nodeName"] for pod in ready]
+    batch = batch_by_node.get(nodes[0]) if nodes else None
+    return batch if batch and all(node in batch for node in nodes) else None
+
+
+def predict(application: Application, batch: Batch, *, nodes: Sequence[KubernetesObject], now: float) -> str:
+    """Return why an application will have no ready pod. Empty if it will always have one."""
+    pod = application.ready[0]
+    options = batch[pod["spec"]["nodeName"]]
+    if not options["drained"]:
+        return "its pods are stopped without a drain"
+
+    if application.workload["spec"]["replicas"] == 1:
+        claims = application.claims.get(pod["metadata"]["name"], ())
+        if gap := _surge.explain_gap(application.workload, pod, claims, is_requested=options["surge"]):
+            obstacle = _explain_immovable(application, pod, leaving=batch, nodes=nodes)
+            return f"it has one replica, and {obstacle}" if obstacle else gap
+    elif budgets := [budget for budget in application.budgets if _drain_plan.covers(budget, pod)]:
+        allowed = (budgets[0].get("status") or {}).get("disruptionsAllowed", 0)
+        return _replica_guard.BY_BUDGET if allowed >= len(application.ready) else ""
+    elif options["last_replica"] == _replica_guard.EVICT:
+        return _replica_guard.BY_SETTING
+
+    reason = _explain_no_replacement(application, leaving=batch, nodes=nodes, now=now)
+    if reason and options["last_replica"] == _replica_guard.STOP:
+        return f"{reason}. The run would stop before that"
+    return reason
+
+
+def _explain_no_replacement(
+    application: Application, *, leaving: Collection[str], nodes: Sequence[KubernetesObject], now: float
+) -> str:
+    # The last ready pod is not evicted, so only one of the others can take over.
+    if len(application.ready) == 1 and application.workload["spec"]["replicas"] > 1:
+        return _replicas.explain_no_replacement(application.workload, application.others, now=now, since=0)
+    obstacles = [_explain_immovable(application, pod, leaving=leaving, nodes=nodes) for pod in application.ready]
+    return obstacles[0] if all(obstacles) else ""
+
+
+def _explain_immovable(
+    application: Application, pod: KubernetesObject, *, leaving: Collection[str], nodes: Sequence[KubernetesObject]
+) -> str:
+    """Return why no other node takes a pod. Free resources and the affinity between pods are not judged."""
+    candidates = [node for node in nodes if node["metadata"]["name"] not in leaving and _accepts(node, pod)]
+    if not candidates:
+        return "no other node takes its pods"
+    for claim in application.claims.get(pod["metadata"]["name"], ()):
+        volume = application.volumes.get(claim["spec"].get("volumeName", ""))
+        selector = (volume["spec"].get("nodeAffinity") or {}).get("required") if volume else None
+        if selector and not any(_volumes.matches_node(selector, node) for node in candidates):
+            return f"no other node has the volume of its PVC {claim['metadata']['name']}"
+    return ""
+
+
+def _accepts(node: KubernetesObject, pod: KubernetesObject) -> bool:
+    node_spec = node.get("spec") or {}
+    if node_spec.get("unschedulable") or _readiness.get_condition(node, "Ready").get("status") != "True":
+        return False
+    spec = pod["spec"]
+    for taint in node_spec.get("taints") or []:
+        is_tolerated = any(_tolerates(toleration, taint) for toleration in spec.get("tolerations") or [])
+        if taint["effect"] != "PreferNoSchedule" and not is_tolerated:
+            return False
+    labels = node["metadata"].get("labels") or {}
+    if not _drain_plan.matches_selector({"matchLabels": spec.get("nodeSelector")}, labels):
+        return False
+    affinity = (spec.get("affinity") or {}).get("nodeAffinity") or {}
+    selector = affinity.get("requiredDuringSchedulingIgnoredDuringExecution")
+    return not selector or _volumes.matches_node(selector, node)
+
+
+def _tolerates(toleration: KubernetesObject, taint: KubernetesObject) -> bool:
+    if any(toleration.get(field) and toleration[field] != taint[field] for field in ("key", "effect")):
+        return False
+    return bool(toleration.get("operator") == "Exists" or toleration.get("value", "") == taint.get("value", ""))
