@@ -168,6 +168,7 @@ class Etcd(_Etcd, total=False):
 
     snapshot: str | None  # the newest file of its timer, only for the playbook status
     elsewhere: list[str]  # former directories that still have its data
+    sync_seconds: float  # what a sync of its log takes now, only on request; 0 if none has been slow
 
 
 class EtcdEvents(_Member):
@@ -239,6 +240,7 @@ class DnsLookup(TypedDict):
 
 class Dns(TypedDict):
     servers: list[str]  # those that kubelet gives pods
+    name_servers: list[str]  # those that it gives CoreDNS, for external names
     name: str  # what was looked up
     host: DnsLookup | None  # None if the host has no route to the servers
     pods: DnsLookup | None  # the best result of a few pods; None without pods

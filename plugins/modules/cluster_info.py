@@ -44,6 +44,12 @@ options:
       - Internal. The address that the Service C(kube-dns) should have.
     type: str
     default: ''
+  name_servers:
+    description:
+      - Internal. The name servers of this host. If they answer, CoreDNS has to resolve external names.
+    type: list
+    elements: str
+    default: []
   etcd_endpoints:
     description:
       - Client URLs of the etcd members, to read the state of etcd too.
@@ -173,6 +179,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
         "choices": ["nodes", "leaders", "risks", "addons"],
         "default": ["nodes", "leaders", "risks"],
     },
+    "name_servers": {"type": "list", "elements": "str", "default": []},
     "servers": {"type": "dict", "required": True},
     "symptoms": {"type": "bool", "default": False},
 }
@@ -339,7 +346,11 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
         probe_results = {}
         if ready:
             probe_results = _observe.run_probes(
-                reader, domain=parameters["cluster_domain"], nodes=cluster.nodes, dns_address=parameters["dns_address"]
+                reader,
+                domain=parameters["cluster_domain"],
+                nodes=cluster.nodes,
+                dns_address=parameters["dns_address"],
+                name_servers=parameters["name_servers"],
             )
         result["symptoms"] = {probe: dataclasses.asdict(probe_result) for probe, probe_result in probe_results.items()}
     return {**result, "unread": cluster.unread}

@@ -147,6 +147,11 @@ options:
     description:
       - Internal. The address of the Service C(kubernetes). A node then looks up its name as pods do.
     type: str
+  probe_etcd_disk:
+    description:
+      - Internal. Whether to measure how long the etcd member needs to sync its log. That takes up to 5 seconds if its disk has been slow.
+    type: bool
+    default: false
   purpose:
     description:
       - Derives the options that are not given from the fact C(cluster_topology), as the playbooks need them to change a cluster, or for its status.
@@ -412,6 +417,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "modules": {"type": "list", "elements": "str", "default": []},
     "programs_directory": {"type": "path"},
     "probe_dns": {"type": "str"},
+    "probe_etcd_disk": {"type": "bool", "default": False},
     "probe_network": {"type": "bool", "default": False},
     "services": {"type": "list", "elements": "str", "default": []},
     "probes": {"type": "list", "elements": "path", "default": []},
@@ -468,6 +474,7 @@ def observe(params: dict[str, Any]) -> Report:
             params["etcd_log_directory"],
             params["etcd_snapshot_directory"],
             used=etcd_directories,
+            probe_disk=params["probe_etcd_disk"],
         ),
         "reboot": _reboot_observe.observe(components=records) if params["reboot"] else None,
         "space": {path: _files.get_free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},

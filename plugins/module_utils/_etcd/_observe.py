@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
@@ -18,14 +19,25 @@ if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Etcd, EtcdEvents
 
 ETCD_HEALTH = "https://127.0.0.1:2379/health"
+ETCD_METRICS = "https://127.0.0.1:2379/metrics"
 EVENTS_HEALTH = "https://127.0.0.1:2382/health"
 EVENTS_METRICS = "https://127.0.0.1:2382/metrics"
 WITHOUT_ALARMS = "exclude=NOSPACE&exclude=CORRUPT"
 ETCD_PKI = "/etc/etcd/pki"
 
+SYNCS = "etcd_disk_wal_fsync_duration_seconds"
+FAST_SYNCS = f'{SYNCS}_bucket{{le="0.256"}}'
+SYNC_SAMPLES = 3
+SYNC_WAIT_SECONDS = 5
+
 
 def observe(
-    directory: str | None, log: str | None, snapshots: str | None = None, *, used: Sequence[str] = ()
+    directory: str | None,
+    log: str | None,
+    snapshots: str | None = None,
+    *,
+    used: Sequence[str] = (),
+    probe_disk: bool = False,
 ) -> Etcd | None:
     """Observe the etcd member of this host.
 
@@ -34,6 +46,7 @@ def observe(
         log: the directory of its write-ahead log, if that is separate.
         snapshots: the directory of its snapshots.
         used: the directories that etcd has used on this host.
+        probe_disk: whether to measure the syncs of its log.
     """
     if not directory:
         return None
@@ -42,7 +55,7 @@ def observe(
     problem = read_health_problem()
     is_down = problem is None
     quorum = _infer_quorum(problem, ETCD_HEALTH)
-    return {
+    member: Etcd = {
         "free": _files.get_free_bytes(directory),
         "trouble": problem,
         "quorum": quorum,
@@ -53,6 +66,9 @@ def observe(
         "elsewhere": find_misplaced_data(used, directory=directory, log=log),
         "damage": _damage.observe("etcd.service", directory=directory, log=log) if is_down else "",
     }
+    if probe_disk and not is_down:
+        member["sync_seconds"] = measure_sync_seconds()
+    return member
 
 
 def observe_events(directory: str) -> EtcdEvents:
@@ -91,8 +107,33 @@ def read_quota_usage(url: str, pki: str = ETCD_PKI) -> float:
     return 100 * size / quota if quota else 0.0
 
 
+def measure_sync_seconds(url: str = ETCD_METRICS, pki: str = ETCD_PKI) -> float:
+    """Return the mean time of the next syncs of a member's log.
+
+    Return 0 at once if it has never had a slow one, and also if its metrics do not tell.
+    """
+    first = _request(url, pki)
+    if not first:
+        return 0.0
+    first_count = _parse_metric(first.body, f"{SYNCS}_count")
+    if first_count == _parse_metric(first.body, FAST_SYNCS):
+        return 0.0
+    mean = 0.0
+    for _second in range(SYNC_WAIT_SECONDS):
+        time.sleep(1)
+        answer = _request(url, pki)
+        if not answer:
+            break
+        count = _parse_metric(answer.body, f"{SYNCS}_count") - first_count
+        if count > 0:
+            mean = (_parse_metric(answer.body, f"{SYNCS}_sum") - _parse_metric(first.body, f"{SYNCS}_sum")) / count
+        if count >= SYNC_SAMPLES:
+            break
+    return mean
+
+
 def _parse_metric(metrics: str, name: str) -> float:
-    match = re.search(rf"(?m)^{name} (\d+(\.\d+)?(e\+\d+)?)$", metrics)
+    match = re.search(rf"(?m)^{re.escape(name)} (\d+(\.\d+)?(e[+-]\d+)?)$", metrics)
     return float(match[1]) if match else 0.0
 
 

@@ -13,6 +13,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 A = 1
+NS = 2
 TXT = 16
 PORT = 53
 TIMEOUT_SECONDS = 3.0
@@ -65,7 +66,7 @@ class DnsQuery:
         port: its port.
         name: the name to look up.
         tcp: whether to use TCP instead of UDP.
-        expected: the address, or how the text begins.
+        expected: the address, or how the text begins; None if any answer will do.
         record: type of the record.
     """
 
@@ -73,7 +74,7 @@ class DnsQuery:
     port: int
     name: str
     tcp: bool
-    expected: str
+    expected: str | None
     record: int = TXT
 
 
@@ -85,6 +86,8 @@ def check_query(query: DnsQuery) -> str:
         code = response[3] & 0x0F
         if code:
             return RESPONSE_CODES.get(code, f"DNS error {code}")
+        if query.expected is None:
+            return ""
         answer = _parse_first_answer(response, start=len(request))
     except socket.timeout:
         return "no answer"
@@ -104,7 +107,7 @@ def has_answered(error: str) -> bool:
 def _encode_query(query: DnsQuery) -> bytes:
     # A random ID, the flag that asks for recursion, and one question.
     header = os.urandom(2) + struct.pack("!5H", 0x0100, 1, 0, 0, 0)
-    labels = b"".join(bytes([len(label)]) + label.encode() for label in query.name.split("."))
+    labels = b"".join(bytes([len(label)]) + label.encode() for label in query.name.split(".") if label)
     # The empty label that ends the name, the type, and the class IN.
     return header + labels + struct.pack("!BHH", 0, query.record, 1)
 

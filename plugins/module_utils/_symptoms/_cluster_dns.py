@@ -44,10 +44,7 @@ def probe_dns(context: ProbeContext) -> Iterator[Symptom]:
     if service is None:
         yield Symptom(SUBJECT, "does not exist", is_serious=True)
         return
-    slices = context.list_objects(_reader.select_endpoint_slices([SERVICE]))
-    slices = [
-        entry for entry in slices if entry["metadata"]["namespace"] == NAMESPACE and entry["addressType"] == "IPv4"
-    ]
+    slices = list_slices(context)
     yield from _check_service(service["spec"], slices, address=context.dns_address)
     servers = _dns.list_servers(slices)
     if not servers:
@@ -56,6 +53,12 @@ def probe_dns(context: ProbeContext) -> Iterator[Symptom]:
     if newest_service is not None:
         servers = context.take_first(MAX_SERVERS, servers, noun="DNS servers")
         yield from _query_servers(context, servers, newest_service)
+
+
+def list_slices(context: ProbeContext) -> list[KubernetesObject]:
+    """Return the IPv4 EndpointSlices of the Service."""
+    slices = context.list_objects(_reader.select_endpoint_slices([SERVICE]))
+    return [entry for entry in slices if entry["metadata"]["namespace"] == NAMESPACE and entry["addressType"] == "IPv4"]
 
 
 def _find_newest_service(context: ProbeContext) -> KubernetesObject | None:
@@ -87,13 +90,13 @@ def _query_servers(
     for server, problem in zip(servers, problems):
         if _dns.has_answered(problem):
             cause = f"lags behind the API: for {name} it gives {problem}"
-            yield _build_server_symptom(server, cause, is_serious=True, since=get_creation_time(service))
+            yield build_server_symptom(server, cause, is_serious=True, since=get_creation_time(service))
         elif problem:
             cause = SILENT if problem == "no answer" else f"{SILENT} ({problem})"
-            yield _build_server_symptom(server, cause, is_serious=is_down)
+            yield build_server_symptom(server, cause, is_serious=is_down)
 
 
-def _build_server_symptom(server: _dns.DnsServer, cause: str, *, is_serious: bool, since: float = 0.0) -> Symptom:
+def build_server_symptom(server: _dns.DnsServer, cause: str, *, is_serious: bool, since: float = 0.0) -> Symptom:
     return Symptom(
         server.pod, cause, is_serious, kind="pod", namespace=NAMESPACE, name=server.pod, node=server.node, since=since
     )

@@ -29,6 +29,12 @@ SANDBOXES = "sandboxes"
 TERMINATING = "terminating"
 DNS = "dns"
 ADDONS = "addons"
+EXTERNAL_DNS = "external_dns"
+VOLUMES = "volumes"
+SIGNING_REQUESTS = "signing_requests"
+ENDED_PODS = "ended_pods"
+WEBHOOK_PODS = "webhook_pods"
+LATENCY = "latency"
 PROBE_NAMES = (
     CONDITIONS,
     TAINTS,
@@ -42,6 +48,12 @@ PROBE_NAMES = (
     TERMINATING,
     DNS,
     ADDONS,
+    EXTERNAL_DNS,
+    VOLUMES,
+    SIGNING_REQUESTS,
+    ENDED_PODS,
+    WEBHOOK_PODS,
+    LATENCY,
 )
 
 CLOUD_CONTROLLER = "cloud-controller-manager"
@@ -50,6 +62,12 @@ SILENT = "does not answer"
 """How the cause begins if a DNS server is silent."""
 OTHER_ADDRESS = "does not have the address"
 """How it begins if the Service for DNS is not where pods usually ask."""
+
+# What makes the API slow. It is the kind of a symptom of the probe LATENCY.
+SLOW_ETCD = "etcd"
+SLOW_WEBHOOK = "webhook"
+THROTTLED = "flowschema"
+SLOW_SERVER = "server"
 
 DRY_RUN_NAME = "quorate-status"
 DRY_RUN_IMAGE = "registry.k8s.io/pause:3.10"

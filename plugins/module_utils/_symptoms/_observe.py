@@ -16,10 +16,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
     _addons,
     _cluster_dns,
     _control_plane,
+    _external_dns,
+    _latency,
     _model,
     _nodes,
     _pod_creation,
+    _signing_requests,
     _terminating,
+    _webhook_pods,
     _webhooks,
     _workloads,
 )
@@ -70,16 +74,27 @@ PROBES = {
     _model.TERMINATING: Probe(_terminating.probe_terminating),
     _model.DNS: Probe(_cluster_dns.probe_dns, _get_subject),
     _model.ADDONS: Probe(_addons.probe_addons, _get_subject),
+    _model.EXTERNAL_DNS: Probe(_external_dns.probe_external_dns, _get_subject),
+    _model.VOLUMES: Probe(_workloads.probe_volumes),
+    _model.SIGNING_REQUESTS: Probe(_signing_requests.probe_signing_requests),
+    _model.ENDED_PODS: Probe(_workloads.probe_ended_pods),
+    _model.WEBHOOK_PODS: Probe(_webhook_pods.probe_webhook_pods),
+    _model.LATENCY: Probe(_latency.probe_latency, lambda symptom: (symptom.kind, symptom.subject)),
 }
 
 
 def run_probes(
-    reader: ApiReader, *, domain: str, nodes: Sequence[KubernetesObject], dns_address: str = ""
+    reader: ApiReader,
+    *,
+    domain: str,
+    nodes: Sequence[KubernetesObject],
+    dns_address: str = "",
+    name_servers: Sequence[str] = (),
 ) -> dict[str, ProbeResult]:
     """Return the result of each probe, by its name."""
 
     def run(probe: Probe) -> ProbeResult:
-        context = ProbeContext(reader, time.time(), domain, nodes, dns_address=dns_address)
+        context = ProbeContext(reader, time.time(), domain, nodes, dns_address=dns_address, name_servers=name_servers)
         return run_probe(probe, context)
 
     with ThreadPoolExecutor(len(PROBES)) as pool:

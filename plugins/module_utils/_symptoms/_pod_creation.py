@@ -24,7 +24,7 @@ ADMISSION_SECONDS = 40.0
 MAX_SAMPLES = 5
 
 RESOURCES = {"cpu": "100m", "memory": "64Mi"}
-POD = {
+POD: KubernetesObject = {
     "metadata": {"labels": {"app": _model.DRY_RUN_NAME}},
     "spec": {
         "securityContext": {"runAsNonRoot": True, "runAsUser": 65532, "seccompProfile": {"type": "RuntimeDefault"}},
@@ -57,7 +57,7 @@ def probe_pod_creation(context: ProbeContext) -> Iterator[Symptom]:
     """Find the API servers that refuse pods. The subject of a symptom is their master."""
     servers = list(context.reader.servers)
     with ThreadPoolExecutor(len(servers)) as pool:
-        results = pool.map(lambda server: _try_create_pod(context, server, POD, namespace="default"), servers)
+        results = pool.map(lambda server: try_create_pod(context, server, POD, namespace="default"), servers)
         refusals = {server: refusal for server, refusal in zip(servers, results) if refusal}
     denied_by_policy = [server for server, refusal in refusals.items() if DENIAL.search(refusal)]
     denies_applications = _denies_applications(context, denied_by_policy[0]) if denied_by_policy else None
@@ -67,11 +67,11 @@ def probe_pod_creation(context: ProbeContext) -> Iterator[Symptom]:
             if denies_applications is False:
                 continue
             is_serious = denies_applications is True
-        kind, name = _find_refusing_object(context, refusal)
+        kind, name = find_refusing_object(context, refusal)
         yield Symptom(server, refusal, is_serious=is_serious, kind=kind, name=name)
 
 
-def _try_create_pod(context: ProbeContext, server: str, template: KubernetesObject, *, namespace: str) -> str:
+def try_create_pod(context: ProbeContext, server: str, template: KubernetesObject, *, namespace: str) -> str:
     """Create a pod in a dry run, and return why it is refused.
 
     The result is empty if the pod is admitted, or if only a quota or LimitRange of the namespace forbids it.
@@ -117,7 +117,7 @@ def _denies_applications(context: ProbeContext, server: str) -> Optional[bool]:
     namespaces = candidates[-MAX_SAMPLES:]
     denials = 0
     for namespace in namespaces:
-        refusal = _try_create_pod(context, server, templates[namespace], namespace=namespace)
+        refusal = try_create_pod(context, server, templates[namespace], namespace=namespace)
         if DENIAL.search(refusal):
             denials += 1
     if namespaces and denials == len(namespaces):
@@ -138,7 +138,7 @@ def _sample_pod_templates(context: ProbeContext) -> dict[str, KubernetesObject]:
     return {deployment["metadata"]["namespace"]: deployment["spec"]["template"] for deployment in deployments}
 
 
-def _find_refusing_object(context: ProbeContext, refusal: str) -> tuple[str, str]:
+def find_refusing_object(context: ProbeContext, refusal: str) -> tuple[str, str]:
     """Return the kind and name of the policy or webhook configuration behind a refusal. Empty if it names none."""
     policy_match = POLICY.search(refusal)
     if policy_match:

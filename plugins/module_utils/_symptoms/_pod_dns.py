@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _settings_file
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _network, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _network, _system, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
 
@@ -41,7 +41,7 @@ def observe(*, expected: str) -> Dns | None:
     command_line = _read_text(f"/proc/{pid}/cmdline")
     if "--config" not in command_line:
         return None
-    servers, domain = read_settings(command_line.split("\0"))
+    servers, domain, resolver = read_settings(command_line.split("\0"))
     name = f"kubernetes.default.svc.{domain}".rstrip(".")
     resolve = functools.partial(look_up, servers, name=name, expected=expected)
     namespaces = itertools.islice(filter(_is_pod_namespace, _pods.list_namespace_paths()), MAX_PODS)
@@ -54,14 +54,15 @@ def observe(*, expected: str) -> Dns | None:
     host_has_route = host_lookup["udp"] != os.strerror(errno.ENETUNREACH)
     return {
         "servers": servers,
+        "name_servers": _system.read_name_servers(resolver)[:MAX_SERVERS] if resolver else [],
         "name": name,
         "host": host_lookup if host_has_route else None,
         "pods": best_pod_lookup,
     }
 
 
-def read_settings(arguments: Sequence[str]) -> tuple[list[str], str]:
-    """Return the DNS servers and the domain that a kubelet with these arguments gives its pods."""
+def read_settings(arguments: Sequence[str]) -> tuple[list[str], str, str]:
+    """Return the DNS servers, the domain and the resolv.conf that a kubelet with these arguments gives its pods."""
     flags = dict(re.findall(r"(?m)^--([\w-]+)[=\n](?!--)(.*)", "\n".join(arguments)))
     paths = [flags.get("config", "")]
     if flags.get("config-dir"):
@@ -71,7 +72,8 @@ def read_settings(arguments: Sequence[str]) -> tuple[list[str], str]:
         settings.update(_settings_file.parse_yaml(_read_text(path)))
     servers = flags.get("cluster-dns", settings.get("clusterDNS", ""))
     domain = flags.get("cluster-domain", settings.get("clusterDomain", ""))
-    return [server for server in servers.split(",") if server][:MAX_SERVERS], domain
+    resolver = flags.get("resolv-conf", settings.get("resolvConf", _system.RESOLVER))
+    return [server for server in servers.split(",") if server][:MAX_SERVERS], domain, resolver
 
 
 def look_up(servers: Sequence[str], *, name: str, expected: str) -> DnsLookup:

@@ -22,6 +22,8 @@ TOTAL_SECONDS = 90.0
 """After this time no further list is read."""
 MAX_PAGES = 5
 METADATA_ONLY = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
+SELECTED_NODE = "volume.kubernetes.io/selected-node"
+"""With this annotation of a claim, the scheduler asks for its volume."""
 
 Entry = TypeVar("Entry")
 
@@ -51,6 +53,7 @@ class Listing:
 
 
 SERVICES = Listing("/api/v1", "services")
+CLAIMS = Listing("/api/v1", "persistentvolumeclaims")
 DEPLOYMENTS = Listing("/apis/apps/v1", "deployments", page=500)
 STATEFUL_SETS = Listing("/apis/apps/v1", "statefulsets", page=500)
 DAEMON_SETS = Listing("/apis/apps/v1", "daemonsets", page=500)
@@ -120,8 +123,10 @@ class ApiReader:
 
 def _trim(obj: dict[str, Any]) -> KubernetesObject:
     """Remove the largest parts of an object, which no probe needs."""
-    for key in ("managedFields", "annotations"):
-        obj["metadata"].pop(key, None)
+    obj["metadata"].pop("managedFields", None)
+    annotations = obj["metadata"].pop("annotations", None) or {}
+    if SELECTED_NODE in annotations:
+        obj["metadata"]["annotations"] = {SELECTED_NODE: annotations[SELECTED_NODE]}
     for version in get_field(obj, "spec", "versions") or []:
         version.pop("schema", None)
     return obj
@@ -139,6 +144,7 @@ class ProbeContext:
         fresh: whether lists are read again.
         limits: what was left out, a phrase each.
         dns_address: the address that the Service for DNS should have; empty if any will do.
+        name_servers: those that the kubelet of this master gives CoreDNS.
     """
 
     reader: ApiReader
@@ -148,6 +154,7 @@ class ProbeContext:
     fresh: bool = False
     limits: list[str] = dataclasses.field(default_factory=list)
     dns_address: str = ""
+    name_servers: Sequence[str] = ()
 
     def list_objects(self, listing: Listing) -> list[KubernetesObject]:
         objects, is_complete = self.reader.list_objects(listing, fresh=self.fresh)

@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._read
 NAMESPACES = Listing("/api/v1", "namespaces", fields="status.phase=Terminating")
 PODS = Listing("/api/v1", "pods", metadata_only=True)
 WITH_FINALIZERS = {
-    "PersistentVolumeClaim": Listing("/api/v1", "persistentvolumeclaims", metadata_only=True),
+    "PersistentVolumeClaim": _reader.CLAIMS,
     "PersistentVolume": Listing("/api/v1", "persistentvolumes", metadata_only=True),
     "ConfigMap": Listing("/api/v1", "configmaps", metadata_only=True),
     "Ingress": Listing("/apis/networking.k8s.io/v1", "ingresses", metadata_only=True),

@@ -107,7 +107,7 @@ def probe_webhooks(context: ProbeContext) -> Iterator[Symptom]:
     webhooks = sorted(list_webhooks(context), key=lambda webhook: not webhook[1].is_serious)
     all_backends = dict.fromkeys(backend for backend, _symptom in webhooks)
     backends = context.take_first(MAX_BACKENDS, all_backends, noun="servers of webhooks")
-    ready_services = _find_ready_services(context, backends)
+    ready_services = find_ready_services(context, backends)
     with ThreadPoolExecutor(8) as pool:
         results = pool.map(lambda backend: _check_backend(context, backend, ready_services=ready_services), backends)
         problems = dict(zip(backends, results))
@@ -139,10 +139,10 @@ def _has_no_objects(context: ProbeContext, name: str) -> bool:
         return False
 
 
-def _find_ready_services(context: ProbeContext, backends: Collection[WebhookBackend]) -> Optional[set[tuple[str, str]]]:
+def find_ready_services(context: ProbeContext, backends: Collection[WebhookBackend]) -> Optional[set[tuple[str, str]]]:
     """Return namespace and name of the Services with an endpoint that takes connections. None if not all were read."""
     # The API accepts any text as the name of a webhook's Service, also one that would spoil the selector.
-    names = {backend.name for backend in backends if backend.namespace and _is_service_name(backend.name)}
+    names = {backend.name for backend in backends if backend.namespace and is_service_name(backend.name)}
     if not names:
         return set()
     slices, is_complete = context.reader.list_objects(_reader.select_endpoint_slices(names), fresh=context.fresh)
@@ -156,7 +156,7 @@ def _find_ready_services(context: ProbeContext, backends: Collection[WebhookBack
     return services
 
 
-def _is_service_name(name: str) -> bool:
+def is_service_name(name: str) -> bool:
     if len(name) > 63 or name.startswith("-") or name.endswith("-"):
         return False
     return name.isascii() and name.replace("-", "").isalnum()

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds where pods are stuck on their way: at their controller, the scheduler or the container runtime.
+"""Private to quorate.kubernetes: finds where pods are stuck on their way: at their controller, the scheduler, a volume or the runtime.
 
-What an application gets wrong by itself, such as its image, its volumes or a crash, is not a symptom of the cluster.
+What an application gets wrong by itself, such as its image or a crash, is not a symptom of the cluster.
 """
 
 from __future__ import annotations
@@ -31,6 +31,17 @@ WITHOUT_ADDRESS = Listing(
     "/api/v1", "pods", fields="spec.nodeName!=,status.podIP=,status.phase!=Succeeded,status.phase!=Failed", page=200
 )
 """A pod gets its address with its sandbox. After a reboot it has none, although its phase is still Running."""
+ENDED = Listing(
+    "/api/v1",
+    "pods",
+    fields="spec.restartPolicy=Always,status.phase!=Pending,status.phase!=Running,status.phase!=Unknown",
+    labels="!pod-template-hash,!controller-revision-hash",
+    page=200,
+)
+"""Pods that were meant to run for ever.
+
+A shutdown leaves thousands of such pods of Deployments, StatefulSets and DaemonSets. Their labels keep them out.
+"""
 
 CREATION_SECONDS = 60
 QUEUE_SECONDS = 300
@@ -137,17 +148,90 @@ def _is_processed(workload: KubernetesObject) -> bool:
 
 def probe_scheduling(context: ProbeContext) -> Iterator[Symptom]:
     """Find pods for which no node has room. It is serious if the scheduler has not even processed one."""
+    unprocessed = []
     for pod in _list_active(context, UNSCHEDULED):
         scheduled = _readiness.get_condition(pod, "PodScheduled")
         since = parse_timestamp(scheduled.get("lastTransitionTime")) or get_creation_time(pod)
         if context.now - since <= QUEUE_SECONDS:
             continue
         if not scheduled and pod["spec"].get("schedulerName") == "default-scheduler":
-            symptom = Symptom(format_name(pod), "the scheduler has not processed it", is_serious=True, since=since)
-            yield attach_object(symptom, "pod", pod)
+            unprocessed.append(pod)
         elif NO_ROOM.search(scheduled.get("message", "")):
             cause = scheduled["message"].partition(" preemption: ")[0]
             yield attach_object(Symptom(format_name(pod), cause, since=since), "pod", pod)
+    if not unprocessed:
+        return
+    # The scheduler sets no condition for ten minutes while it waits for a volume that it has asked for.
+    requested = {format_name(claim) for claim in _list_pending_claims(context) if _has_selected_node(claim)}
+    for pod in unprocessed:
+        if requested.isdisjoint(_list_claim_names(pod)):
+            cause = "the scheduler has not processed it"
+            symptom = Symptom(format_name(pod), cause, is_serious=True, since=get_creation_time(pod))
+            yield attach_object(symptom, "pod", pod)
+
+
+def _has_selected_node(claim: KubernetesObject) -> bool:
+    return bool(get_field(claim, "metadata", "annotations", _reader.SELECTED_NODE))
+
+
+def _list_claim_names(pod: KubernetesObject) -> Iterator[str]:
+    """Yield the claims of a pod, as C(NAMESPACE/NAME)."""
+    for volume in pod["spec"].get("volumes") or []:
+        if "persistentVolumeClaim" in volume:
+            yield f"{pod['metadata']['namespace']}/{volume['persistentVolumeClaim']['claimName']}"
+        elif "ephemeral" in volume:
+            yield f"{format_name(pod)}-{volume['name']}"
+
+
+def _list_pending_claims(context: ProbeContext) -> list[KubernetesObject]:
+    claims = context.list_objects(_reader.CLAIMS)
+    return [claim for claim in claims if claim["status"].get("phase") == "Pending" and not is_terminating(claim)]
+
+
+def probe_volumes(context: ProbeContext) -> Iterator[Symptom]:
+    """Find claims that get no volume. One that only waits for its first pod is healthy."""
+    claims = _list_pending_claims(context)
+    claims = [claim for claim in claims if context.now - get_creation_time(claim) > CREATION_SECONDS]
+    if not claims:
+        return
+    awaited = {name for pod in _list_active(context, UNSCHEDULED) for name in _list_claim_names(pod)}
+    failures = _summarize_events(context, "ProvisioningFailed")
+    unexplained = []
+    for claim in claims:
+        is_awaited = format_name(claim) in awaited
+        failure = failures.get(claim["metadata"]["uid"])
+        if failure is None:
+            # To fill a volume from a source may take hours.
+            if is_awaited and not claim["spec"].get("dataSourceRef"):
+                unexplained.append(claim)
+            continue
+        is_lasting = context.now - failure.first_time > CREATION_SECONDS
+        is_recent = context.now - failure.last_time < EVENT_SECONDS
+        if is_lasting and (is_awaited or is_recent):
+            yield _build_claim_symptom(claim, failure)
+    # No provisioner answers, or the claim has no StorageClass.
+    for reason in ("ExternalProvisioning", "FailedBinding") if unexplained else ():
+        waits = _summarize_events(context, reason)
+        for claim in unexplained:
+            wait = waits.get(claim["metadata"]["uid"])
+            if wait and context.now - wait.first_time > QUEUE_SECONDS:
+                yield _build_claim_symptom(claim, wait)
+
+
+def _build_claim_symptom(claim: KubernetesObject, events: _EventSummary) -> Symptom:
+    symptom = Symptom(format_name(claim), NOISE.sub("", events.message).rstrip("."), since=events.first_time)
+    return attach_object(symptom, "persistentvolumeclaim", claim)
+
+
+def probe_ended_pods(context: ProbeContext) -> Iterator[Symptom]:
+    """Find pods without a controller that kubelet has ended for good, as it does in a graceful shutdown."""
+    for pod in _list_active(context, ENDED):
+        if any(owner.get("controller") for owner in pod["metadata"].get("ownerReferences") or []):
+            continue
+        disruption = _readiness.get_condition(pod, "DisruptionTarget")
+        cause = pod["status"].get("message") or disruption.get("message") or "kubelet has stopped it, as in a shutdown"
+        since = parse_timestamp(disruption.get("lastTransitionTime"))
+        yield attach_object(Symptom(format_name(pod), cause.rstrip(". "), since=since), "pod", pod)
 
 
 def probe_sandboxes(context: ProbeContext) -> Iterator[Symptom]:

@@ -37,6 +37,7 @@ def check_webhooks(facts: ClusterFacts) -> Iterator[StatusFinding]:
     """Report webhooks that cannot be called, with one finding for each backend."""
     refusals = _symptoms.get_symptoms(facts, _symptoms_model.POD_CREATION)
     webhooks = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOKS)
+    blockers = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOK_PODS)
     for group in _symptoms.group_symptoms(webhooks, key=lambda webhook: webhook.cause):
         first = group[0]
         names = _symptoms.format_subjects(group)
@@ -46,7 +47,16 @@ def check_webhooks(facts: ClusterFacts) -> Iterator[StatusFinding]:
             what += ". So no pod can be created"
         elif first.is_serious:
             what += ". So the requests that need it fail"
-        yield StatusFinding(_symptoms.get_state(first), ADMISSION, what, _symptoms.format_kubectl(first))
+        command = _symptoms.format_kubectl(first)
+        blocker = next((blocker for blocker in blockers if first.cause.startswith(f"{blocker.cause} ")), None)
+        if blocker:
+            what += (
+                f". It cannot start by itself, because its own pods need the webhook {blocker.subject}. "
+                "See docs/move.md#applications-do-not-return"
+            )
+            if blocker.kind:
+                command = _symptoms.format_kubectl(blocker)
+        yield StatusFinding(_symptoms.get_state(first), ADMISSION, what, command)
 
 
 def check_pod_creation(facts: ClusterFacts) -> Iterator[StatusFinding]:

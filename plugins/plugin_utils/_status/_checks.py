@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _etcd_data,
     _hosts,
     _inventory_drift,
+    _latency,
     _nodes,
     _pod_network,
     _processes,
@@ -115,6 +116,12 @@ CHECKS = (
         "Correct the webhook or the policy that refuses it.",
     ),
     Check(
+        "latency",
+        "Does the API write within a second, and throttle no client?",
+        _latency.check_latency,
+        "Give etcd a faster disk, repair the webhook, or slow the client down.",
+    ),
+    Check(
         "nodes_ready",
         "Is each node registered and Ready?",
         _nodes.check_ready,
@@ -181,6 +188,24 @@ CHECKS = (
         "Add nodes, or restart the scheduler.",
     ),
     Check(
+        "volumes",
+        "Do PersistentVolumeClaims get their volumes?",
+        _workloads.check_volumes,
+        "Repair the provisioner or the StorageClass, as the Events of the claim say.",
+    ),
+    Check(
+        "ended_pods",
+        "Do the pods without a controller still run?",
+        _workloads.check_ended_pods,
+        "Create the pod again, or delete it.",
+    ),
+    Check(
+        "signing_requests",
+        "Does each approved CertificateSigningRequest get its certificate?",
+        _workloads.check_signing_requests,
+        "Start its signer, or get the certificate in another way and delete the request.",
+    ),
+    Check(
         "addons",
         "Are the add-ons, the Helm releases of the inventory and the workloads of `kube-system` ready?",
         _workloads.check_addons,
@@ -197,6 +222,12 @@ CHECKS = (
         "Does the address that kubelet gives pods resolve a name on each node?",
         _dns_path.check_dns_path,
         "Correct `clusterDNS`, or the firewall of the node.",
+    ),
+    Check(
+        "external_names",
+        "Does each CoreDNS pod resolve external names, if a master does?",
+        _dns_path.check_external_names,
+        "Restart CoreDNS, or correct the name servers of its node.",
     ),
     Check(
         "aggregated_apis",

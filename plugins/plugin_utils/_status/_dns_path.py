@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks whether the pods of each node reach the DNS server that kubelet gives them."""
+"""Private to quorate.kubernetes: checks whether the pods of each node reach their DNS server, and resolve external names."""
 
 from __future__ import annotations
 
@@ -93,3 +93,31 @@ def _is_silence_explained(facts: ClusterFacts, node: str, dns: Dns, *, policies:
         return bool(_symptoms.get_symptoms(facts, _symptoms_model.DNS))
     # The DaemonSet of a node-local cache may leave out a node that takes no pods.
     return dns["pods"] is None and node in facts.api.nodes and bool(facts.api.nodes[node].taints)
+
+
+def check_external_names(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report CoreDNS pods that resolve no external name, although a master does."""
+    name_servers = {name: set(host.dns["name_servers"]) for name, host in facts.hosts.items() if host.dns}
+    # The first master that could be observed runs the probes.
+    master = next((name for name in facts.topology["masters"] if name in name_servers), "")
+
+    def has_other_servers(symptom: _symptoms_model.Symptom) -> bool:
+        return symptom.node in name_servers and name_servers[symptom.node] != name_servers.get(master)
+
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.EXTERNAL_DNS)
+    for group in _symptoms.group_symptoms(symptoms, key=has_other_servers):
+        first = group[0]
+        nodes = _symptoms.list_nodes(group)
+        what = f"CoreDNS on {show_hosts(nodes)} resolves no external name ({first.cause}), although {master} does. "
+        state = WARNING
+        command = f"kubectl --namespace=kube-system logs --tail=20 {first.name}"
+        if has_other_servers(first):
+            # Such a node may be cut off on purpose.
+            what += "Its node has other name servers"
+        elif not first.is_serious or facts.topology["network"]["is_own"]:
+            what += "It may still use former name servers, or a NetworkPolicy or the CNI keeps it from them"
+        else:
+            what += "It keeps the name servers that its node had when the pod started"
+            state = BROKEN
+            command = "kubectl --namespace=kube-system rollout restart deployment coredns"
+        yield StatusFinding(state, DNS, what, command, nodes)

@@ -85,6 +85,7 @@ class HostState:
         events_percent: size of its database, in percent of the quota.
         etcd_damage: what shows that the data of its members is damaged, by their component.
         lacks_etcd_data: whether it is an etcd node without any data.
+        sync_seconds: what its member of etcd needs to sync its log; 0 if that has not been slow.
         policies: the NetworkPolicies of the cluster, on masters.
         addresses: its IPv4 addresses.
         lost_address: the address that its components are set up for, if it is none of these.
@@ -122,6 +123,7 @@ class HostState:
     events_percent: float = 0.0
     etcd_damage: Mapping[str, str] = dataclasses.field(default_factory=dict)
     lacks_etcd_data: bool = False
+    sync_seconds: float = 0.0
     policies: tuple[str, ...] = ()
     addresses: tuple[str, ...] = ()
     lost_address: str = ""

@@ -168,7 +168,9 @@ def _add_etcd_members(host: HostState, observation: Observation) -> HostState:
         snapshot_time = find_newest_snapshot_time([etcd.get("snapshot")])
         host = dataclasses.replace(host, free=min(host.free, etcd["free"]), snapshot=snapshot_time)
         has_data = etcd.get("member") or etcd.get("damage") or etcd.get("elsewhere")
-        host = dataclasses.replace(host, lacks_etcd_data=not has_data)
+        host = dataclasses.replace(
+            host, lacks_etcd_data=not has_data, sync_seconds=_as_number(etcd.get("sync_seconds"))
+        )
     if events:
         host = dataclasses.replace(
             host,

@@ -39,6 +39,12 @@ PROBE_TOPICS = {
     _symptoms_model.TERMINATING: (WORKLOADS, "objects in Terminating"),
     _symptoms_model.DNS: (DNS, "DNS"),
     _symptoms_model.ADDONS: (ADDONS, "add-ons and charts"),
+    _symptoms_model.EXTERNAL_DNS: (DNS, "external names"),
+    _symptoms_model.VOLUMES: (WORKLOADS, "volumes"),
+    _symptoms_model.SIGNING_REQUESTS: (WORKLOADS, "CertificateSigningRequests"),
+    _symptoms_model.ENDED_PODS: (WORKLOADS, "ended pods"),
+    _symptoms_model.WEBHOOK_PODS: (ADMISSION, "the pods of webhooks"),
+    _symptoms_model.LATENCY: (API, "the speed of the API"),
 }
 """The category of each probe, and what it is about."""
 

@@ -29,6 +29,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     format_playbook,
 )
 
+KUBELET_SIGNERS = ("kubernetes.io/kube-apiserver-client-kubelet", "kubernetes.io/kubelet-serving")
+"""The controller manager signs for these if the cluster has pools."""
+
 
 def check_addons(facts: ClusterFacts) -> Iterator[StatusFinding]:
     """Report add-ons and workloads of kube-system that are missing or not ready."""
@@ -155,3 +158,32 @@ def check_terminating(facts: ClusterFacts) -> Iterator[StatusFinding]:
         subcommand = "describe" if first.node or first.kind == "persistentvolumeclaim" else "get --output=yaml"
         command = _symptoms.format_kubectl(first, subcommand)
         yield StatusFinding(WARNING, WORKLOADS, what, command, _symptoms.list_nodes(group), since=first.since)
+
+
+def check_volumes(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.VOLUMES)
+    return _build_findings(symptoms, "no volume is provisioned for the claim {subjects}")
+
+
+def check_ended_pods(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.ENDED_PODS)
+    for finding in _build_findings(symptoms, "no controller replaces the ended pod {subjects}"):
+        yield dataclasses.replace(finding, what=f"{finding.what}. See docs/move.md#applications-do-not-return")
+
+
+def check_signing_requests(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report approved requests without a certificate, with one finding for each signer."""
+    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.SIGNING_REQUESTS)
+    for group in _symptoms.group_symptoms(symptoms, key=lambda symptom: symptom.cause):
+        first = group[0]
+        signer = first.cause
+        if signer in KUBELET_SIGNERS and facts.topology["pools"]:
+            if API in facts.broken:
+                continue
+            cause = f"the controller manager does not sign for {signer}"
+        elif signer.startswith("kubernetes.io/"):
+            cause = f"nothing signs for {signer}, because the masters do not have the CA key"
+        else:
+            cause = f"the signer {signer} does not answer"
+        what = f"the approved CertificateSigningRequest {_symptoms.format_subjects(group)} gets no certificate: {cause}"
+        yield StatusFinding(WARNING, WORKLOADS, what, _symptoms.format_kubectl(first), since=first.since)

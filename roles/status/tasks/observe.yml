@@ -18,6 +18,7 @@
     symptoms: true
     cluster_domain: "{{ cluster_topology.domain if addons_coredns | default(true) | bool else '' }}"
     dns_address: "{{ cluster_topology.services.dns }}"
+    name_servers: "{{ __status_results[__status_master].ansible_facts.host_observation.dns.name_servers | default([]) }}"
     etcd_endpoints: "{{ __status_endpoints if __status_master in cluster_topology.etcd else [] }}"
     pki_directory: "{{ status_pki_directory }}"
     pki_passphrase: "{{ status_pki_passphrase }}"

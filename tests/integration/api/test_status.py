@@ -8,20 +8,31 @@ from __future__ import annotations
 import base64
 import contextlib
 import dataclasses
+import http.client
 import http.server
 import json
+import re
 import shlex
 import socket
 import ssl
+import subprocess
 import threading
 import time
 
 import pytest
 from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import (
+    _cluster_dns,
+    _latency,
+    _observe,
+    _reader,
+    _terminating,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe, _reader, _terminating
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _findings,
     _parse,
@@ -29,7 +40,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _text,
 )
 from tests import certificates
+from tests.integration.smoke.test_coredns import unpack
 from tests.unit.plugins.plugin_utils._status import examples
+from tests.unit.roles.test_application_addons import rendered
 
 from . import harness
 
@@ -40,6 +53,7 @@ PODS = "/api/v1/namespaces/default/pods"
 POD_RULES = [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}]
 OTHER_RULES = [{"apiGroups": ["example.com"], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["things"]}]
 SPEC = {"containers": [{"name": "web", "image": "example.com/web:1"}]}
+OBJECT_KEYS = ("namespace", "name", "uid")
 HOUR = 3600
 
 
@@ -67,6 +81,7 @@ class Status:
 
     def __init__(self, cluster, stack):
         self.cluster, self.stack = cluster, stack
+        self.name_servers = []
 
     def create(self, path, body):
         response = self.cluster.api.request(path, method="POST", body=body)
@@ -78,6 +93,13 @@ class Status:
         merge = {"Content-Type": "application/merge-patch+json"}
         self.cluster.api.request(path, method="PATCH", body={"metadata": {"finalizers": None}}, headers=merge)
         self.cluster.api.request(path, method="DELETE", body={"gracePeriodSeconds": 0})
+
+    def start(self, name, *flags):
+        """Run a further component until the test ends."""
+        flags += (f"--kubeconfig={self.cluster.kubeconfig}", "--leader-elect=false", "--secure-port=0")
+        process = subprocess.Popen([harness.program("kubernetes", name), *flags], stderr=subprocess.DEVNULL)
+        self.stack.enter_context(process)
+        self.stack.callback(process.kill)
 
     def collect_garbage(self):
         """No garbage collector runs here, and a controller may still create an object for an owner that is gone."""
@@ -102,7 +124,9 @@ class Status:
         )
         answers = {question: {} for question in _symptoms_model.PROBE_NAMES}
         for question in questions:
-            context = _reader.ProbeContext(source, time.time() + later, "cluster.local", nodes)
+            context = _reader.ProbeContext(
+                source, time.time() + later, "cluster.local", nodes, name_servers=self.name_servers
+            )
             answers[question] = dataclasses.asdict(_observe.run_probe(_observe.PROBES[question], context))
         result = {
             "servers": {"m1": {"version": "1.37.1"}},
@@ -142,6 +166,7 @@ class Status:
 @pytest.fixture
 def status(cluster, monkeypatch):
     monkeypatch.setattr(_observe, "PAUSE_SECONDS", 0)
+    monkeypatch.setattr(_latency, "WINDOW_SECONDS", 0.5)
     with contextlib.ExitStack() as stack:
         found = Status(cluster, stack)
         stack.callback(found.collect_garbage)
@@ -274,6 +299,7 @@ class Allow(http.server.BaseHTTPRequestHandler):
         body = json.dumps(
             {**review, "request": None, "response": {"uid": review["request"]["uid"], "allowed": True}}
         ).encode()
+        time.sleep(self.server.delay)
         self.send_response(self.server.code)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(body)))
@@ -284,7 +310,7 @@ class Allow(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def serve(status, address, *, name="gate.default.svc", hours=1, code=200, listens=True):
+def serve(status, address, *, name="gate.default.svc", hours=1, code=200, listens=True, delay=0):
     """Start a webhook, and return its port."""
     if not listens:
         closed = status.stack.enter_context(socket.socket())
@@ -304,6 +330,7 @@ def serve(status, address, *, name="gate.default.svc", hours=1, code=200, listen
     context.load_cert_chain(path)
     server = status.stack.enter_context(http.server.HTTPServer((address, 0), Allow))
     server.socket, server.code = context.wrap_socket(server.socket, server_side=True), code
+    server.delay = delay
     threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
     status.stack.callback(server.shutdown)
     return server.server_port
@@ -377,6 +404,53 @@ def test_webhook_that_stops_all_pods_is_one_finding(status, options, cause):
 def test_webhook_that_works(status):
     webhook(status, trusting(status, gate(status)))
     assert status("webhooks", "pod_creation") == []
+
+
+def end_in_a_shutdown(status, name, *, phase="Failed"):
+    """Set the status that kubelet reports."""
+    message = "Pod was terminated in response to imminent node shutdown."
+    condition = {"type": "DisruptionTarget", "status": "True", "reason": "TerminationByKubelet", "message": message}
+    status.cluster.patch(f"{PODS}/{name}/status", {"status": {"phase": phase, "conditions": [condition]}})
+
+
+def test_webhook_that_refuses_its_own_pods_after_a_shutdown(cluster, status):
+    def list_waiting_pods():
+        pods = cluster.api.get(PODS, query={"fieldSelector": "status.phase=Pending"})["items"]
+        return [pod["metadata"]["name"] for pod in pods]
+
+    def set_webhook(**fields):
+        patch = json.dumps({"webhooks": [{"name": "gate.example.com", **fields}]})
+        cluster.kubectl("patch", "validatingwebhookconfiguration", "guard", "--patch", patch)
+
+    def is_blocked(found):
+        return any("cannot start by itself" in one.what for one in found)
+
+    probes = ("webhooks", "pod_creation", "webhook_pods", "ended_pods")
+    client = gate(status, ready=False, listens=False)
+    cluster.patch("/api/v1/namespaces/default/services/gate", {"spec": {"selector": {"app": "gate"}}})
+    deployment(status, "gate", labels={"part": "webhook"})
+    harness.wait_for(list_waiting_pods, description="the pod of the webhook")
+    webhook(status, trusting(status, client))
+    [starting] = status.until(stops_pods, *probes)
+    assert starting.endswith("So no pod can be created"), "its pod exists, and may become ready"
+
+    end_in_a_shutdown(status, *list_waiting_pods())
+    [found] = status(*probes)
+    assert "It cannot start by itself, because its own pods need the webhook gate.example.com" in found
+    assert status.commands == ["kubectl describe validatingwebhookconfiguration guard"]
+    assert not list_waiting_pods()
+
+    # The steps of docs/move.md.
+    set_webhook(failurePolicy="Ignore")
+    status.admits_again()
+    cluster.kubectl("rollout", "restart", "deployment", "gate")
+    harness.wait_for(list_waiting_pods, description="a new pod of the webhook")
+
+    cluster.kubectl("scale", "deployment", "gate", "--replicas=0")
+    harness.wait_for(lambda: not list_waiting_pods(), description="the end of its pods")
+    exemption = {"matchExpressions": [{"key": "part", "operator": "DoesNotExist"}]}
+    set_webhook(failurePolicy="Fail", objectSelector=exemption)
+    status.until(lambda found: stops_pods(found) and not is_blocked(found), *probes)
 
 
 def test_webhook_that_answers_with_errors(status):
@@ -521,6 +595,136 @@ def test_dns_without_endpoints(status):
     assert status("dns") == ["broken: the Service kube-dns has no ready endpoint: it has no selector"]
 
 
+def test_slow_webhook_is_named_until_it_is_gone(status):
+    webhook(status, trusting(status, gate(status, delay=1.2)))
+    [found] = status.until(bool, "latency")
+    assert found.startswith("warning: the API is slow: the webhook gate.example.com needs ")
+    assert "gate.example.com" in status.outputs[0]
+    status.remove(f"{ADMISSION}/validatingwebhookconfigurations/guard")
+    status.until(lambda found: not found, "latency")
+
+
+def test_throttled_client_is_named(cluster, status):
+    flow_control = "/apis/flowcontrol.apiserver.k8s.io/v1"
+    limited = {"nominalConcurrencyShares": 0, "borrowingLimitPercent": 0, "limitResponse": {"type": "Reject"}}
+    level = {"metadata": {"name": "none"}, "spec": {"type": "Limited", "limited": limited}}
+    status.create(f"{flow_control}/prioritylevelconfigurations", level)
+    rule = {
+        "subjects": [{"kind": "User", "user": {"name": "greedy"}}],
+        "resourceRules": [{"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"], "clusterScope": True}],
+    }
+    spec = {"priorityLevelConfiguration": {"name": "none"}, "matchingPrecedence": 100, "rules": [rule]}
+    status.create(f"{flow_control}/flowschemas", {"metadata": {"name": "greedy"}, "spec": spec})
+    stop = threading.Event()
+
+    def send_requests():
+        """A request whose body never comes takes the one seat that the level has."""
+        context = _client.build_module_context(cluster.access(user="greedy", group="none"))
+        while not stop.wait(0.1):
+            connection = http.client.HTTPSConnection(cluster.server.removeprefix("https://"), context=context)
+            connection.request(
+                "POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", headers={"Content-Length": "9"}
+            )
+            connections.append(connection)
+
+    connections = []
+    status.stack.callback(lambda: [connection.close() for connection in connections])
+    thread = threading.Thread(target=send_requests, daemon=True)
+    thread.start()
+    status.stack.callback(thread.join)
+    status.stack.callback(stop.set)
+    assert status.until(bool, "latency") == [
+        "warning: the API throttles the clients of the FlowSchema greedy: requests are rejected with HTTP 429"
+    ]
+    assert "greedy" in status.outputs[0]
+
+
+def test_signing_request_that_nothing_signs(cluster, status):
+    path = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+    builder = x509.CertificateSigningRequestBuilder(certificates.distinguished_name("anna"))
+    pem = builder.sign(certificates.make_key(), hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
+    for name in ("approved", "foreign", "issued", "denied", "pending"):
+        signer = "example.com/mesh" if name == "foreign" else "kubernetes.io/kube-apiserver-client"
+        spec = {"request": base64.b64encode(pem).decode(), "signerName": signer, "usages": ["client auth"]}
+        status.create(path, {"metadata": {"name": name}, "spec": spec})
+    cluster.kubectl("certificate", "approve", "approved", "foreign", "issued")
+    cluster.kubectl("certificate", "deny", "denied")
+    certificate = base64.b64encode(cluster.authority.path.read_bytes()).decode()
+    cluster.patch(f"{path}/issued/status", {"status": {"certificate": certificate}})
+    assert status("signing_requests") == []
+    assert status("signing_requests", later=HOUR) == [
+        "warning: the approved CertificateSigningRequest approved gets no certificate: "
+        "nothing signs for kubernetes.io/kube-apiserver-client, because the masters do not have the CA key",
+        "warning: the approved CertificateSigningRequest foreign gets no certificate: "
+        "the signer example.com/mesh does not answer",
+    ]
+
+
+# --- external names ----------------------------------------------------------------------------------------------------
+
+NAME_SERVERS = {"NOERROR": "127.78.0.1", "REFUSED": "127.78.0.2", "SERVFAIL": "127.78.0.3", "off": "127.78.0.4"}
+DNS_PORT = 1053
+
+
+def start_coredns(status, corefile, folder):
+    """Run the name servers, and for each of them a CoreDNS of the cluster that forwards to it. Return their addresses."""
+    # These listen on all addresses.
+    corefile = re.sub(r"(?s)\n *health [^}]*}|\n *(ready|prometheus) \S+", "", corefile)
+    corefile = corefile.replace("pods insecure", f"kubeconfig {status.cluster.kubeconfig}")
+    plugins = corefile[corefile.index("{") + 1 : corefile.rindex("}")]
+    addresses = {name: address.replace(".0.", ".1.") for name, address in NAME_SERVERS.items()}
+    blocks = []
+    for name, address in NAME_SERVERS.items():
+        if name != "off":
+            blocks.append(f".:{DNS_PORT} {{\nbind {address}\ntemplate ANY ANY {{\nrcode {name}\n}}\n}}\n")
+        body = plugins.replace("/etc/resolv.conf", f"{address}:{DNS_PORT}")
+        blocks.append(f".:{DNS_PORT} {{\nbind {addresses[name]}{body}}}\n")
+    (folder / "Corefile").write_text("".join(blocks))
+    command = [unpack(folder), "-conf", folder / "Corefile"]
+    process = status.stack.enter_context(subprocess.Popen(command, stdout=subprocess.DEVNULL))
+    status.stack.callback(process.kill)
+    for address in addresses.values():
+        query = _dns.DnsQuery(address, DNS_PORT, "kubernetes.default.svc.cluster.local", False, "127.77.0.1", _dns.A)
+        harness.wait_for(lambda query=query: not _dns.check_query(query), description="CoreDNS")
+    return addresses
+
+
+def test_coredns_with_a_former_name_server(cluster, status, monkeypatch, tmp_path):
+    objects = rendered("coredns")
+    [config_map], [coredns] = objects["ConfigMap"], objects["Deployment"]
+    status.create("/api/v1/namespaces/kube-system/configmaps", config_map)
+    status.create("/apis/apps/v1/namespaces/kube-system/deployments", coredns)
+    addresses = start_coredns(status, config_map["data"]["Corefile"], tmp_path)
+    monkeypatch.setattr(_dns, "PORT", DNS_PORT)
+    monkeypatch.setattr(_dns, "TIMEOUT_SECONDS", 1.0)
+
+    def find(*, pod, host):
+        """The API accepts no endpoint on the loopback device."""
+        endpoint = {"addresses": [addresses[pod]], "nodeName": "w1", "targetRef": {"name": "coredns-1"}}
+        slices = [{"ports": [{"protocol": "UDP", "port": DNS_PORT}], "endpoints": [endpoint]}]
+        monkeypatch.setattr(_cluster_dns, "list_slices", lambda _context: slices)
+        status.name_servers = [NAME_SERVERS[name] for name in host]
+        return [finding.state for finding in _findings.run_checks(status.facts("external_dns"))]
+
+    for name in NAME_SERVERS:
+        assert find(pod=name, host=[name]) == [], f"the pod is as well off as the host: {name}"
+    assert find(pod="off", host=[]) == []
+    assert find(pod="NOERROR", host=["REFUSED"]) == []
+    assert find(pod="SERVFAIL", host=["NOERROR", "SERVFAIL"]) == []
+    assert find(pod="REFUSED", host=["NOERROR"]) == ["broken"]
+    assert find(pod="SERVFAIL", host=["REFUSED"]) == ["broken"]
+    assert find(pod="off", host=["off", "NOERROR"]) == ["broken"]
+    status("external_dns")
+    assert status.outputs == ["deployment.apps/coredns restarted\n"]
+
+    policy = {"metadata": {"name": "closed"}, "spec": {"podSelector": {}, "policyTypes": ["Egress"]}}
+    status.create("/apis/networking.k8s.io/v1/namespaces/kube-system/networkpolicies", policy)
+    assert find(pod="SERVFAIL", host=["NOERROR"]) == ["warning"]
+    own = config_map["data"]["Corefile"].replace("forward . ", "# forward . ")
+    cluster.patch("/api/v1/namespaces/kube-system/configmaps/coredns", {"data": {"Corefile": own}})
+    assert find(pod="SERVFAIL", host=["NOERROR"]) == [], "the user does not want external names"
+
+
 # --- pods --------------------------------------------------------------------------------------------------------------
 
 NO_ADDRESS = 'plugin type="flannel" failed (add): no IP addresses available in range set: 10.244.1.1-10.244.1.254'
@@ -553,7 +757,7 @@ def test_pod_without_a_sandbox(cluster, status, events, cause, pod_status, state
     for number, (reason, ago) in enumerate(events):
         event = {
             "metadata": {"name": f"web.{number}"},
-            "involvedObject": {"kind": "Pod", **{key: pod["metadata"][key] for key in ("namespace", "name", "uid")}},
+            "involvedObject": {"kind": "Pod", **{key: pod["metadata"][key] for key in OBJECT_KEYS}},
             "reason": reason,
             "message": f"Failed to create pod sandbox: rpc error: code = Unknown desc = {cause}",
             **dict.fromkeys(("firstTimestamp", "lastTimestamp"), moment(ago)),
@@ -587,6 +791,72 @@ def test_pods_without_a_node(cluster, status):
         "broken: no node is found for the pod default/unseen: the scheduler has not processed it",
         f"warning: no node is found for the pod default/full: {messages['full']}",
     ]
+
+
+def test_claim_without_a_volume_is_blamed_and_not_the_scheduler(cluster, status):
+    claims = "/api/v1/namespaces/default/persistentvolumeclaims"
+    status.start("kube-scheduler")
+    status.start("kube-controller-manager", "--controllers=persistentvolume-binder-controller")
+    cluster.patch("/api/v1/nodes/w1/status", {"status": {"allocatable": {"cpu": "2", "memory": "1Gi", "pods": "9"}}})
+    storage = {"provisioner": "example.com/disks", "volumeBindingMode": "WaitForFirstConsumer"}
+    status.create("/apis/storage.k8s.io/v1/storageclasses", {"metadata": {"name": "disks"}, **storage})
+    classes = {"refused": "disks", "ignored": "disks", "unused": "disks", "plain": "", "spare": "", "typo": "discs"}
+    created = {}
+    for name, storage_class in classes.items():
+        size = {"requests": {"storage": "1Gi"}}
+        spec = {"accessModes": ["ReadWriteOnce"], "resources": size, "storageClassName": storage_class}
+        created[name] = status.create(claims, {"metadata": {"name": name}, "spec": spec})["metadata"]
+    for name in ("refused", "ignored", "plain"):
+        volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": name}}]
+        status.create(PODS, {"metadata": {"name": name}, "spec": {**SPEC, "volumes": volumes}})
+    event = {
+        "metadata": {"name": "refused.1"},
+        "involvedObject": {"kind": "PersistentVolumeClaim", **{key: created["refused"][key] for key in OBJECT_KEYS}},
+        "reason": "ProvisioningFailed",
+        "message": 'failed to provision volume: pods "helper" is forbidden: violates PodSecurity',
+        **dict.fromkeys(("firstTimestamp", "lastTimestamp"), moment()),
+    }
+    status.create("/api/v1/namespaces/default/events", event)
+    assert status("volumes", "scheduling") == []
+
+    def list_causes(found):
+        prefix = "warning: no volume is provisioned for the claim default/"
+        return dict(one.removeprefix(prefix).split(": ", 1) for one in found)
+
+    def is_settled(found):
+        return sum(one.check == "volumes" for one in found) == 3 and len(found) == 3
+
+    causes = list_causes(status.until(is_settled, "volumes", "scheduling", later=HOUR))
+    assert sorted(causes) == ["ignored", "plain", "refused"]
+    assert causes["refused"] == event["message"]
+    assert "example.com/disks" in causes["ignored"]
+    assert "no storage class is set" in causes["plain"]
+    assert "conditions" not in cluster.api.get(f"{PODS}/refused")["status"], "the scheduler waits for the volume"
+    causes = list_causes(status.until(lambda found: any("/typo" in one.what for one in found), "volumes", later=90))
+    assert causes["typo"] == 'storageclass.storage.k8s.io "discs" not found'
+
+
+def test_pods_that_do_not_return_after_a_shutdown(cluster, status):
+    owner = {"apiVersion": "example.com/v1", "kind": "Database", "name": "db", "uid": "1", "controller": True}
+    for name, metadata, restart, phase in (
+        ("crashed", {}, "Always", "Failed"),
+        ("graceful", {}, "Always", "Succeeded"),
+        ("task", {}, "Never", "Succeeded"),
+        ("owned", {"ownerReferences": [owner]}, "Always", "Failed"),
+        ("running", {}, "Always", "Running"),
+    ):
+        status.create(PODS, {"metadata": {"name": name, **metadata}, "spec": {**SPEC, "restartPolicy": restart}})
+        end_in_a_shutdown(status, name, phase=phase)
+    assert status("ended_pods") == [
+        "warning: no controller replaces the ended pod default/crashed, default/graceful: "
+        "Pod was terminated in response to imminent node shutdown. See docs/move.md#applications-do-not-return"
+    ]
+    # The step of this page.
+    for name in ("crashed", "graceful"):
+        manifest = cluster.kubectl("get", "pod", name, "--output=yaml")
+        cluster.kubectl("replace", "--force", "--filename=-", stdin=manifest)
+        assert cluster.api.get(f"{PODS}/{name}")["status"]["phase"] == "Pending"
+    assert status("ended_pods") == []
 
 
 def test_objects_that_hang_in_terminating(cluster, status):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import signal
 import threading
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -110,6 +111,19 @@ def test_health_problem_of_members_without_quorum_and_stopped_members(cluster: C
     assert not has_quorum(cluster)
     first.stop()
     assert health_problem(cluster) is None
+
+
+@pytest.mark.parametrize("version", [OLDER, NEWER])
+def test_metrics_tell_how_long_a_sync_takes(cluster: Cluster, version: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    (host,) = cluster.bootstrap("m1", version=version, flags={"unsafe-no-fsync": "false"})
+    url, pki = f"{host.client_url}/metrics", str(cluster.authority.folder)
+    answer = _etcd_observe._request(url, pki)
+    assert answer
+    assert _etcd_observe._parse_metric(answer.body, _etcd_observe.FAST_SYNCS) > 0
+    # This disk is fast, so let each sync count as slow.
+    monkeypatch.setattr(_etcd_observe, "FAST_SYNCS", "none")
+    monkeypatch.setattr(_etcd_observe, "time", SimpleNamespace(sleep=lambda _seconds: fill(cluster, keys=3, size=1)))
+    assert _etcd_observe.measure_sync_seconds(url, pki) > 0
 
 
 @pytest.mark.parametrize("version", [OLDER, NEWER])

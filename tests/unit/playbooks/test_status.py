@@ -35,6 +35,7 @@ class ActionModule(ActionBase):
         called = f"{self._task.delegate_to or task_vars['inventory_hostname']} {module}"
         with (folder / "calls").open("a") as calls:
             calls.write(f"{called}\\n")
+        (folder / f"{module}.json").write_text(json.dumps(self._task.args))
         number = (folder / "calls").read_text().splitlines().count(called)
         results = json.loads((folder / "results.json").read_text())[called]
         result = results[min(number, len(results)) - 1]
@@ -154,6 +155,9 @@ class Status:
         )
         return done.returncode, done.stdout + done.stderr
 
+    def read_arguments(self, module: str) -> dict[str, Any]:
+        return dict(json.loads((self._actions / f"{module}.json").read_text(encoding="utf-8")))
+
     @property
     def calls(self) -> list[str]:
         return sorted((self._actions / "calls").read_text(encoding="utf-8").splitlines())
@@ -169,8 +173,12 @@ def status(tmp_path: Path) -> Status:
 
 
 def test_healthy_cluster(status: Status) -> None:
-    code, output = status.run({})
+    master = observation(["etcd", "etcd_balancer", "master", "node", "containerd"])
+    dns = {"servers": ["10.96.0.10"], "name_servers": ["192.0.2.53"], "name": "", "host": None, "pods": None}
+    master["ansible_facts"]["host_observation"]["dns"] = dns
+    code, output = status.run({"m1 host_facts": [master]})
     assert code == 0, output
+    assert status.read_arguments("cluster_info")["name_servers"] == ["192.0.2.53"]
     assert f"\nHEALTHY  kubernetes  {VERSION}  3 masters, 2 workers\n√ API, etcd, nodes" in output
     assert status.calls == sorted([f"{name} host_facts" for name in (*MASTERS, *WORKERS)] + ["m1 cluster_info"])
     assert status.report["state"] == "healthy"

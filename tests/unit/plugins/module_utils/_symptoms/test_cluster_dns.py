@@ -126,11 +126,10 @@ def test_lookup_goes_on_to_the_next_server_and_tries_tcp(monkeypatch):
 
 def test_flags_and_drop_ins_of_kubelet_win_over_its_file(tmp_path):
     (tmp_path / "config.yaml").write_text("clusterDNS:\n- 10.96.0.10\n- fd00::a\nclusterDomain: cluster.local\n")
-    (tmp_path / "cache.conf").write_text("clusterDNS: [169.254.20.10]\n")
+    (tmp_path / "cache.conf").write_text("clusterDNS: [169.254.20.10]\nresolvConf: /etc/pods.conf\n")
     arguments = ["kubelet", "--fail-swap-on", f"--config={tmp_path}/config.yaml"]
-    assert _pod_dns.read_settings(arguments) == (["10.96.0.10", "fd00::a"], "cluster.local")
-    assert _pod_dns.read_settings([*arguments, f"--config-dir={tmp_path}"]) == (["169.254.20.10"], "cluster.local")
-    assert _pod_dns.read_settings([*arguments, "--cluster-dns", "10.0.0.2", "--cluster-domain=shop"]) == (
-        ["10.0.0.2"],
-        "shop",
-    )
+    drop_ins = [f"--config-dir={tmp_path}"]
+    flags = ["--cluster-dns", "10.0.0.2", "--cluster-domain=shop", "--resolv-conf="]
+    assert _pod_dns.read_settings(arguments) == (["10.96.0.10", "fd00::a"], "cluster.local", "/etc/resolv.conf")
+    assert _pod_dns.read_settings(arguments + drop_ins) == (["169.254.20.10"], "cluster.local", "/etc/pods.conf")
+    assert _pod_dns.read_settings(arguments + flags) == (["10.0.0.2"], "shop", "")

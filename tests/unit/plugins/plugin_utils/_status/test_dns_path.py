@@ -6,6 +6,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
     DNS,
+    EXTERNAL_DNS,
     OTHER_ADDRESS,
     SILENT,
     ProbeResult,
@@ -19,6 +20,13 @@ from .examples import NETWORK, facts
 GOOD = {"udp": "", "tcp": ""}
 LOST = {"udp": "no answer", "tcp": ""}
 NO_TCP = {"udp": "", "tcp": "no answer"}
+HEALTHY = {
+    "servers": ["10.96.0.10"],
+    "name_servers": ["192.0.2.53"],
+    "name": "kubernetes.default.svc.cluster.local",
+    "host": GOOD,
+    "pods": GOOD,
+}
 DOWN = {"host": LOST, "pods": LOST}
 CACHE = {"servers": ["169.254.20.10"]}
 MOVED = {"symptoms": {DNS: ProbeResult((Symptom("the Service", OTHER_ADDRESS, is_serious=True),))}}
@@ -26,7 +34,7 @@ ONE_SILENT = {"symptoms": {DNS: ProbeResult((Symptom("dns-1", SILENT, kind="pod"
 
 
 def judge(dns, *, policies=(), **changes):
-    dns = {"servers": ["10.96.0.10"], "name": "kubernetes.default.svc.cluster.local", "host": GOOD, "pods": GOOD, **dns}
+    dns = {**HEALTHY, **dns}
     found = _findings.run_checks(facts(hosts={"w1": {"dns": dns}, "m1": {"policies": policies}}, **changes))
     return [f"{finding.check} {finding.state}" for finding in found if finding.category == "dns"]
 
@@ -67,3 +75,26 @@ def test_no_false_alarm(dns, cluster):
 )
 def test_problem_is_reported_once(dns, cluster, expected):
     assert judge(dns, **cluster) == [expected]
+
+
+@pytest.mark.parametrize(
+    ("node", "cluster", "expected"),
+    [
+        pytest.param(HEALTHY, {}, [("broken", "rollout restart")], id="same name servers"),
+        pytest.param(None, {}, [("broken", "rollout restart")], id="node that is not observed"),
+        pytest.param({**HEALTHY, "name_servers": ["192.0.2.54"]}, {}, [("warning", "logs")], id="other name servers"),
+        pytest.param(
+            HEALTHY, {"wanted": {"network": {**NETWORK, "is_own": True}}}, [("warning", "logs")], id="own CNI"
+        ),
+        pytest.param(HEALTHY, {"nodes": {"w1": {"ready": False}}}, [], id="the node is the cause"),
+    ],
+)
+def test_coredns_without_external_names(node, cluster, expected):
+    symptom = Symptom("dns-1", "SERVFAIL", is_serious=True, kind="pod", name="dns-1", node="w1")
+    api = {"symptoms": {EXTERNAL_DNS: ProbeResult((symptom,))}}
+    found = _findings.run_checks(facts(hosts={"m1": {"dns": HEALTHY}, "w1": {"dns": node}}, api=api, **cluster))
+    found = [finding for finding in found if finding.check == "external_names"]
+    assert len(found) == len(expected)
+    for finding, (state, verb) in zip(found, expected):
+        assert finding.what.startswith("CoreDNS on w1 resolves no external name (SERVFAIL), although m1 does")
+        assert (finding.state, verb in finding.command) == (state, True)
