@@ -29,7 +29,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _timers
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _hardening,
@@ -143,6 +143,7 @@ def collect_facts(
         backup=memory.document.backup["time"],
         backup_has_keys=memory.document.backup["keys"],
         drill=_status_model.DrillState(drill["time"], drill["snapshot"], drill["begun"]),
+        timers=_timers.find_timers(task_vars.get("ansible_inventory_sources") or []),
         outdated=tuple(memory.findings),
         pinned=_read_pinned_versions(arguments["checksum_file"]),
         machines=_MachineSettingsReader(templar, task_vars).read(variables),

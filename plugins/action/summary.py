@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import shlex
+import time
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
@@ -20,7 +21,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary, _timers
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan
 
 REPAIR = "repair these hosts, and run site for them. The playbook status shows what is broken."
@@ -55,7 +57,23 @@ def _suggest_after_build(
     if kubeconfigs:
         steps.append(f"Use the cluster: kubectl --kubeconfig {shlex.quote(kubeconfigs[0])} get nodes")
     steps.append(f"Test it with pods: {_format_command('quorate.kubernetes.smoke_test', task_vars)}")
-    return steps
+    return steps + _suggest_timers(topology, task_vars)
+
+
+def _suggest_timers(topology: _cluster_topology.Topology, task_vars: Mapping[str, Any]) -> list[str]:
+    """Say when the certificates of a new cluster expire, and what is scheduled."""
+    masters = _observation.get_for_hosts(topology["masters"], task_vars["hostvars"], run=topology["run"])
+    pems = [entry["pem"] for master in masters.values() for entry in master.get("certificates", {}).values()]
+    contents = [_x509.read_content(pem or "", ()) for pem in pems]
+    expiries = [content.not_after for content in contents if content]
+    validity = time.strftime("valid until %Y-%m-%d; ", time.gmtime(min(expiries))) if expiries else ""
+    timers = _timers.find_timers(task_vars.get("ansible_inventory_sources") or [])
+    schedule_renewal = _format_command("quorate.kubernetes.schedule_renewal --become", task_vars)
+    schedule_backup = _format_command("quorate.kubernetes.schedule_backup --become", task_vars)
+    return [
+        f"Certificates: {validity}{_timers.describe_renewal(timers.renewal, remedy=schedule_renewal)}",
+        f"Backups: {_timers.describe_backup(timers.backup, remedy=schedule_backup)}",
+    ]
 
 
 def _suggest_in_trial(topology: _cluster_topology.Topology | None, task_vars: Mapping[str, Any]) -> list[str]:

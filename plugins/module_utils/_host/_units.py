@@ -27,6 +27,7 @@ YOUNG_SECONDS = 120.0
 """A process that has run for longer has got past the error of the one before."""
 
 JOURNAL_SOCKET = "/run/systemd/journal/socket"
+ENABLED_TIMERS = "/etc/systemd/system/timers.target.wants"
 
 STOPPED_STATES = ("inactive", "failed")
 _STATIC_STATES = ("static", "generated", "indirect")
@@ -91,6 +92,23 @@ def read_unit_states(units: Iterable[str]) -> dict[str, UnitState]:
             restarts=int(properties.get("NRestarts") or 0),
         )
     return states
+
+
+def read_timer_commands(directory: str = ENABLED_TIMERS) -> dict[str, str]:
+    """Return the property ExecStart of the service of each timer that is enabled and runs, by their common name.
+
+    systemd tells it to any user, also if only root may read the unit.
+    """
+    enabled = sorted(path.stem for path in Path(directory).glob("*.timer") if not path.stem.endswith("@"))
+    states = read_unit_states(f"{name}.timer" for name in enabled)
+    running = [timer.removesuffix(".timer") for timer, state in states.items() if state.active == "active"]
+    if not running:
+        return {}
+    # With Id, a service without a command has a block too.
+    output = _host.run(
+        ["systemctl", "show", "--property", "Id,ExecStart", *(f"{name}.service" for name in running)]
+    ).out
+    return dict(zip(running, output.strip().split("\n\n")))
 
 
 def find_running_services(names: Sequence[str]) -> list[str]:

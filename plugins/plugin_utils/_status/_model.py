@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._timers import Timers
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
 
 WORKLOAD_KINDS = ("Deployment", "DaemonSet")
@@ -301,6 +302,7 @@ class ClusterFacts:
         backup: time of the last good run of the playbook backup, as the cluster has recorded it; 0 if there is none.
         backup_has_keys: whether that run has saved the CAs and keys.
         drill: the drills of the latest backup.
+        timers: those of this control node.
         outdated: why the masters consider the inventory or pki of this control node outdated.
         pinned: package and version of each entry in the checksum file.
         settings: settings of the inventory.
@@ -321,6 +323,7 @@ class ClusterFacts:
     backup: float = 0.0
     backup_has_keys: bool = False
     drill: DrillState = DrillState()
+    timers: Timers = dataclasses.field(default_factory=Timers)
     outdated: tuple[_finding.Finding, ...] = ()
     pinned: Collection[tuple[str, str]] = ()
     settings: StatusSettings = dataclasses.field(default_factory=StatusSettings)

@@ -61,6 +61,7 @@ def build_report(facts: ClusterFacts) -> StatusReport:
         "authorities": {name: _format_timestamp(not_after) for name, not_after in facts.authorities.items()},
         "last_snapshot": _format_timestamp(_backups.find_last_snapshot_time(facts)),
         "last_passed_drill": _build_drill_entry(facts),
+        "timers": {"renewal": facts.timers.renewal or None, "backup": facts.timers.backup or None},
     }
 
 

@@ -59,6 +59,11 @@ class DrillEntry(TypedDict):
     snapshot: str
 
 
+class TimersEntry(TypedDict):
+    renewal: str | None
+    backup: str | None
+
+
 class StatusReport(TypedDict):
     format: int
     time: str | None
@@ -75,3 +80,4 @@ class StatusReport(TypedDict):
     authorities: dict[str, str | None]
     last_snapshot: str | None
     last_passed_drill: DrillEntry | None
+    timers: TimersEntry

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _timers
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _terms,
 )
@@ -74,6 +75,17 @@ def format_last_drill(report: StatusReport) -> str:
     return f"{format_time(drill['time'])}, with {drill['snapshot']}"
 
 
+def _format_schedules(report: StatusReport) -> list[str]:
+    """Say when the first certificate expires, and what is scheduled. Nothing if no host has a certificate."""
+    certificate = report["next_certificate"]
+    if not certificate:
+        return []
+    renewal = _timers.describe_renewal(report["timers"]["renewal"], remedy="run the playbook schedule_renewal")
+    backup = _timers.describe_backup(report["timers"]["backup"], remedy="run the playbook schedule_backup")
+    expiry = f"valid until {format_time(certificate['expires'])}" if certificate["expires"] else "one cannot be read"
+    return [f"Certificates: {expiry}; {renewal}", f"Backups: {backup}"]
+
+
 def format_healthy_categories(report: StatusReport) -> str:
     return ", ".join(get_label(category) for category, state in report["categories"].items() if state == HEALTHY)
 
@@ -106,6 +118,7 @@ def format_lines(report: StatusReport) -> list[tuple[str, str]]:
     unchecked = format_unchecked(report)
     if unchecked:
         lines.append((UNKNOWN, f"? {unchecked}"))
+    lines.extend(("", f"  {line}") for line in _format_schedules(report))
     lines.append(("", f"  Last passed drill: {format_last_drill(report)}"))
     lines.extend(("", f"  Note: {note['what']}.") for note in report["notes"])
     return lines

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.bench.played.cluster import Cluster
@@ -26,7 +28,9 @@ def test_cluster_without_certificates_fails_and_names_site(cluster):
 
 
 def test_new_host_is_named_and_fails_only_a_run_of_its_own(cluster):
-    cluster.playbook("site").ok()
+    built = cluster.playbook("site").ok()
+    assert re.search(r"Certificates: valid until \d{4}-\d\d-\d\d; no timer .*schedule_renewal", built.output)
+    assert re.search(r"Backups: no timer .*schedule_backup", built.output)
     [new] = cluster.add_workers(1)
     run = cluster.playbook("renew_certificates", "--extra-vars=pki_renew=kubelet").ok()
     assert {"m1", "w0001"} <= set(run.changed)

@@ -11,6 +11,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import status
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _units
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 from tests.observations import NETWORK
@@ -33,6 +34,11 @@ TOPOLOGY: dict[str, Any] = {
     "workers": [],
     "nodes": ["m1"],
 }
+
+
+@pytest.fixture(autouse=True)
+def _no_timers(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_units, "read_timer_commands", dict)
 
 
 class Run:

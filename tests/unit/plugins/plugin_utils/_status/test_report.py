@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._timers import Timers
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _report, _text
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
     CertificateExpiry,
@@ -30,10 +31,12 @@ def text(**changes: Any) -> list[str]:
     return [line for _state, line in _text.format_lines(_report.build_report(facts(**changes)))]
 
 
-def test_healthy_cluster_needs_three_lines() -> None:
-    assert text(drill=DrillState(NOW - DAY, "20270114T000000Z.db", NOW - DAY)) == [
+def test_healthy_cluster_needs_five_lines() -> None:
+    assert text(drill=DrillState(NOW - DAY, "20270114T000000Z.db", NOW - DAY), timers=Timers("renew", "save")) == [
         "HEALTHY  production  1.37.1  3 masters, 3 workers",
         "√ API, etcd, nodes, network, DNS, admission, workloads, load balancers, certificates, keys, backups, versions, hosts, inventory",
+        "  Certificates: valid until 2027-08-03 08:00 UTC; the timer renew renews them",
+        "  Backups: the timer save takes them off the hosts",
         "  Last passed drill: 2027-01-14 08:00 UTC, with 20270114T000000Z.db",
     ]
 
@@ -72,6 +75,8 @@ def test_problems_come_with_commands() -> None:
         "‼ certificates  w4: the certificate of kubelet expires in 21 days",
         "                try: ansible-playbook -i inventory quorate.kubernetes.renew_certificates",
         "√ network, DNS, admission, workloads, load balancers, keys, backups, versions, hosts, inventory",
+        "  Certificates: valid until 2027-02-05 20:00 UTC; no timer on this control node renews them: run the playbook schedule_renewal",
+        "  Backups: no timer on this control node takes them off the hosts: run the playbook schedule_backup",
         "  Last passed drill: none is known; the playbook drill tests the latest backup",
     ]
 
@@ -103,6 +108,7 @@ def test_data_is_stable() -> None:
     assert (report["etcd"]["leader"], report["etcd"]["may_fail"], len(report["etcd"]["members"])) == ("m1", 0, 3)
     assert report["next_certificate"] == {"expires": "2027-02-05T20:00:00Z", "host": "w4", "component": "kubelet"}
     assert report["last_snapshot"] == "2027-01-15T07:00:00Z"
+    assert report["timers"] == {"renewal": None, "backup": None}
 
 
 @pytest.mark.parametrize(
