@@ -5,53 +5,18 @@
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 
-from . import golang, paths, platform
-from .process import locked, print_built_path, run_long
+from . import paths, tools
+from .process import print_built_path
 
 PACKAGE = "kubernetes-helm>=4.2,<5"
 MODULE = "helm.sh/helm/v4/cmd/helm@v4.3.2"
 
 
-def directory(cache: paths.Cache) -> Path:
-    """It has only helm, so it can be on PATH."""
-    return cache.lab / "helm"
-
-
 def install(cache: paths.Cache) -> Path:
-    """The path of the binary. Debian has no package, so it is from conda-forge. Without micromamba it is built."""
-    binary, prefix, log = directory(cache) / "helm", cache.build / "helm", cache.build / "helm.log"
-    for folder in (binary.parent, cache.build):
-        folder.mkdir(parents=True, exist_ok=True)
-    with locked(cache.root / "helm.lock", purpose="installing Helm"):
-        if binary.exists():
-            return binary
-        shutil.rmtree(prefix, ignore_errors=True)
-        if shutil.which("micromamba"):
-            run_long(
-                ["micromamba", "create", "--yes", f"--prefix={prefix}", "--channel=conda-forge", PACKAGE],
-                label="helm",
-                log=log,
-            )
-        else:
-            environment = {
-                **golang.environment(cache, architecture=platform.architecture(), cgo=False),
-                "GOBIN": str(prefix / "bin"),
-            }
-            command = [
-                golang.toolchain(cache),
-                "install",
-                "-trimpath",
-                "-gcflags",
-                "all=-dwarf=false",
-                "-ldflags",
-                "-s -w",
-                MODULE,
-            ]
-            run_long(command, label="helm", log=log, env=environment)
-        return (prefix / "bin/helm").replace(binary)
+    """Return the path of the binary."""
+    return tools.install(cache, "helm", package=PACKAGE, module=MODULE)
 
 
 if __name__ == "__main__":

@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import contextlib
 import os
-import shutil
 import subprocess
-from pathlib import Path
 
-from lab import paths
+from lab import tools
 from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
 
@@ -16,20 +14,7 @@ from tests.cluster.wait import wait_until
 @contextlib.contextmanager
 def s3_server(folder):
     """Yields the cluster_remote_settings of its administrator. It has the bucket C(backups)."""
-    program = Path(shutil.which("minio") or paths.cache().lab / "minio/bin/minio")
-    if not program.exists():
-        assert shutil.which("micromamba"), "This test needs minio, or micromamba to install it."
-        subprocess.run(
-            [
-                "micromamba",
-                "create",
-                "--yes",
-                f"--prefix={program.parents[1]}",
-                "--channel=conda-forge",
-                "minio-server",
-            ],
-            check=True,
-        )
+    program = tools.find("minio", package="minio-server")
     port, keys = free_port(), {"MINIO_ROOT_USER": "team", "MINIO_ROOT_PASSWORD": "key-of-the-bucket"}
     (folder / "s3/backups").mkdir(parents=True)
     command = [program, "server", "--quiet", f"--address=127.0.0.1:{port}", folder / "s3"]

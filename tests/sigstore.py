@@ -9,9 +9,7 @@ import base64
 import datetime
 import hashlib
 import json
-import shutil
 import struct
-import subprocess
 import time
 from pathlib import Path
 
@@ -19,7 +17,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from lab import paths
+from lab import tools
 from tests.cluster.upstream import Tunnel, sha256
 
 TUF, REKOR = "tuf-repo-cdn.sigstore.dev", "rekor.sigstore.dev"
@@ -29,14 +27,7 @@ DAY = datetime.timedelta(days=1)
 
 
 def cosign() -> Path:
-    program = Path(shutil.which("cosign") or paths.cache().lab / "cosign/bin/cosign")
-    if not program.exists():
-        assert shutil.which("micromamba"), "This test needs cosign, or micromamba to install it."
-        subprocess.run(
-            ["micromamba", "create", "--yes", f"--prefix={program.parents[1]}", "--channel=conda-forge", "cosign"],
-            check=True,
-        )
-    return program
+    return tools.find("cosign", package="cosign")
 
 
 def b64(content):

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
 
-from lab import golang, paths, platform
+from lab import tools
 
 ROOT = Path(__file__).resolve().parents[3]
 WORKFLOWS = sorted(ROOT.glob(".github/workflows/*.yml"))
@@ -17,20 +16,8 @@ VERSION = "1.7.12"
 
 @pytest.fixture(scope="module")
 def actionlint():
-    """Debian has no package, so it is from conda-forge. Without micromamba it is built."""
-    cache = paths.cache()
-    prefix = cache.lab / "actionlint"
-    program = Path(shutil.which("actionlint") or prefix / "bin/actionlint")
-    if program.exists():
-        return program
-    if shutil.which("micromamba"):
-        command = ["micromamba", "create", "--yes", f"--prefix={prefix}", "--channel=conda-forge"]
-        subprocess.run([*command, f"actionlint={VERSION}"], check=True)
-    else:
-        environment = golang.environment(cache, architecture=platform.architecture(), cgo=False)
-        command = [golang.toolchain(cache), "install", f"github.com/rhysd/actionlint/cmd/actionlint@v{VERSION}"]
-        subprocess.run(command, env={**environment, "GOBIN": str(program.parent)}, check=True)
-    return program
+    module = f"github.com/rhysd/actionlint/cmd/actionlint@v{VERSION}"
+    return tools.find("actionlint", package=f"actionlint={VERSION}", module=module)
 
 
 def lint(actionlint, *files):
