@@ -91,6 +91,16 @@ nodes:
   returned: with V(nodes) in O(gather)
   type: list
   elements: dict
+canaries:
+  description: Internal. The names of the nodes that are canaries.
+  returned: with V(nodes) in O(gather)
+  type: list
+  elements: str
+pod_subnets:
+  description: Internal. The subnets that the controller manager has given to nodes.
+  returned: with V(nodes) in O(gather)
+  type: list
+  elements: str
 leaders:
   description: Host name of the leader of C(kube-controller-manager) and of C(kube-scheduler). One without a leader is left out.
   returned: with V(leaders) in O(gather)
@@ -162,7 +172,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _api_servers,
     _cluster_state,
     _lease,
-    _node_plan,
     _readiness,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
@@ -186,7 +195,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
 
 ANSWER_SECONDS = 5.0
 EMPTY_RESULTS: dict[str, dict[str, Any]] = {
-    "nodes": {"nodes": []},
+    "nodes": _cluster_state.describe_nodes([]),
     "leaders": {"leaders": {}},
     "risks": {"deprecated": [], "webhooks": [], "blocked_pods": []},
     "addons": {"addons": []},
@@ -280,7 +289,7 @@ class ClusterReader:
 
     def _read_nodes(self, server: _kubernetes_client.Client) -> dict[str, Any]:
         self.nodes = self._list_objects(server, _kubernetes_client.NODES.path())
-        return {"nodes": _node_plan.summarize_nodes(self.nodes)}
+        return _cluster_state.describe_nodes(self.nodes)
 
     def _read_leaders(self, server: _kubernetes_client.Client) -> dict[str, Any]:
         leases = {}

@@ -10,10 +10,12 @@ Hosts have their names of the inventory, and lists of hosts are sorted.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import ipaddress
+from collections.abc import Iterable, Mapping
 from typing import Any, TypedDict, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ADDONS, STORAGE
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 
 FACT = "cluster_topology"
@@ -279,6 +281,23 @@ def list_common_pool_kinds(topology: Topology) -> list[str]:
     first_master = topology["hosts"][topology["masters"][0]]
     addon_kinds = [kind for kind in ADDONS if kind in first_master["kinds"] and kind != STORAGE]
     return [*topology["network"]["node_kinds"], *addon_kinds]
+
+
+def count_room_for_nodes(topology: Topology, subnets: Iterable[str]) -> int:
+    """Return for how many nodes the pod network has room, if some of them have these subnets. 0 if that is unknown.
+
+    A node keeps its subnet when node-cidr-mask-size changes, and then takes the room of several new ones.
+    """
+    room = topology.get("room_for_nodes", 0)
+    # With etcd as its store, flannel does not use the subnets of the Nodes.
+    if not room or topology["network"]["store"] == "etcd":
+        return room
+    pods = ipaddress.IPv4Network(topology["networks"]["pods"])
+    new_size = max(1, pods.num_addresses // room)
+    for subnet in set(map(parse_ipv4_network, subnets)):
+        if subnet and subnet.subnet_of(pods) and subnet.num_addresses > new_size:
+            room -= subnet.num_addresses // new_size - 1
+    return room
 
 
 def copy_topology(variables: Mapping[str, Any]) -> Topology:

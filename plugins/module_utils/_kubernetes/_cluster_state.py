@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _drain_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _drain_plan, _node_plan
 
 CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
 """Components with leader election. Each uses a Lease of its own name."""
@@ -86,3 +86,13 @@ def find_blocked_pods(pods: Iterable[Mapping[str, Any]], budgets: Iterable[Mappi
         if causes and node and (pod.get("status") or {}).get("phase") == "Running":
             blocked.append({"node": node, "pod": _drain_plan.format_pod_name(pod), "cause": "; ".join(causes)})
     return blocked
+
+
+def describe_nodes(nodes: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return what the module cluster_info says about these Nodes."""
+    subnets = [(node.get("spec") or {}).get("podCIDR") for node in nodes]
+    return {
+        "nodes": _node_plan.summarize_nodes(nodes),
+        "canaries": [node["metadata"]["name"] for node in nodes if _node_plan.is_canary(node)],
+        "pod_subnets": [subnet for subnet in subnets if subnet],
+    }

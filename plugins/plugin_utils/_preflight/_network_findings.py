@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._component_tabl
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Network, Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name, to_one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addresses import VIRTUAL_INTERFACE
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import POLICY_KIND
@@ -155,6 +156,26 @@ def describe_unenforced(topology: Topology, names: Sequence[str]) -> str:
     where = f" on {show_hosts(ignoring)}, because of node_ignores_network_policy" if has_engine else ""
     more = f" and {len(names) - 3} more" if len(names) > 3 else ""
     return f"nothing enforces the NetworkPolicies {', '.join(names[:3])}{more}{where}"
+
+
+def check_room(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+    """Refuse new nodes that would get no subnet. The inventory check cannot see that other nodes have larger ones."""
+    topology = facts.topology
+    nodes = [observation.get("node") for observation in facts.observations.values()]
+    subnets = [node["spec"].get("podCIDR") or "" for node in nodes if node]
+    room = _cluster_topology.count_room_for_nodes(topology, subnets)
+    if not room or room >= len(topology["nodes"]):
+        return
+    observed_nodes = [facts.observations[name] for name in topology["nodes"] if name in facts.observations]
+    if any(
+        not observation.get("node") and "kubelet" not in observation["components"] for observation in observed_nodes
+    ):
+        yield PreflightFinding(
+            f"The pod network {topology['networks']['pods']} has room for {room} nodes, but there are "
+            f"{len(topology['nodes'])}. Existing nodes keep the larger subnets from before node-cidr-mask-size changed. "
+            "See docs/network.md#the-pod-network-is-used-up.",
+            ERROR,
+        )
 
 
 def check_policies(facts: PreflightFacts) -> Iterator[PreflightFinding]:

@@ -214,6 +214,7 @@ class ApiState:
         problem: why no API server could be queried; empty if they were. All other attributes are empty then.
         servers: the API servers by host.
         nodes: the nodes, by their name in the inventory if they have one.
+        pod_subnets: the subnets that these nodes have.
         addons: the workloads of the namespace kube-system.
         addon_records: the add-ons that have a record.
         unread: what could not be read, and why.
@@ -223,6 +224,7 @@ class ApiState:
     problem: str = ""
     servers: Mapping[str, ApiServerState] = dataclasses.field(default_factory=dict)
     nodes: Mapping[str, NodeState] = dataclasses.field(default_factory=dict)
+    pod_subnets: tuple[str, ...] = ()
     addons: tuple[SystemWorkload, ...] = ()
     addon_records: tuple[str, ...] = ()
     unread: tuple[str, ...] = ()

@@ -285,6 +285,7 @@ def parse_api(result: Any, *, hosts: Mapping[str, str]) -> ApiState:
         servers=servers,
         symptoms=symptoms,
         nodes=nodes,
+        pod_subnets=_sanitize_texts(result.get("pod_subnets")),
         addons=tuple(_parse_workload(entry) for entry in _as_mappings(result.get("addons"))),
         addon_records=_sanitize_texts(result.get("addon_records")),
         unread=_sanitize_texts(result.get("unread")),

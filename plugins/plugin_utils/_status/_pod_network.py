@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._
     build_lease_key,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts, VxlanTunnel
@@ -227,7 +228,7 @@ def check_policies(facts: ClusterFacts) -> Iterator[StatusFinding]:
 
 def check_capacity(facts: ClusterFacts) -> Iterator[StatusFinding]:
     """Warn before the pod network runs out of subnets for new nodes."""
-    capacity = facts.topology.get("room_for_nodes")
+    capacity = _cluster_topology.count_room_for_nodes(facts.topology, facts.api.pod_subnets)
     node_count = len(facts.api.nodes)
     if capacity and node_count >= capacity * NEARLY_FULL_SHARE:
         network = facts.topology["networks"]["pods"]

@@ -12,7 +12,6 @@ __upgrade_summary: "{{ cluster_topology | quorate.kubernetes.upgrade_summary(hos
 # The hosts in the limit whose Nodes are canaries, and that the run does not test.
 __upgrade_untested: >-
   {{ __upgrade_canaries | select('in', __upgrade_maybe_canaries) | reject('in', lookup('quorate.kubernetes.plan', 'changes.canaries')) | list }}
-__upgrade_canaries: "{{ cluster_topology.hosts | dict2items | selectattr('value.name', 'in', __upgrade_canary_nodes) | map(attribute='key') | list }}"
-__upgrade_canary_nodes: "{{ __upgrade_read.nodes | selectattr('annotations', 'contains', 'quorate.io/canary') | map(attribute='name') | list }}"
+__upgrade_canaries: "{{ cluster_topology.hosts | dict2items | selectattr('value.name', 'in', __upgrade_read.canaries) | map(attribute='key') | list }}"
 # A lookup of the list itself would drop the workers that are left out.
 __upgrade_maybe_canaries: "{{ lookup('quorate.kubernetes.plan', 'survey').maybe_canaries }}"

@@ -13,6 +13,7 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _api_servers,
+    _cluster_state,
     _node_plan,
     _object_record,
 )
@@ -321,7 +322,7 @@ class Server(Member):
             **{name: [] for name in ("deprecated", "webhooks", "blocked_pods")},
         }
         if "nodes" in given.get("gather", ["nodes"]):
-            result["nodes"] = _node_plan.summarize_nodes(self.nodes().values() if leader else ())
+            result |= _cluster_state.describe_nodes(list(self.nodes().values()) if leader else [])
         if given.get("symptoms"):
             result["symptoms"] = {question: {} for question in _symptoms_model.PROBE_NAMES if leader}
         if given.get("etcd_endpoints"):

@@ -115,3 +115,20 @@ def test_policies_without_effect_are_named(settings, lister, warns):
         PreflightFacts(fact(**settings), {lister: observed(policies=["shop/deny"])})
     )
     assert ["shop/deny" in one.text for one in found if one.severity is WARNING] == [True] * warns
+
+
+@pytest.mark.parametrize(
+    ("subnets", "newcomer", "is_refused"),
+    [
+        pytest.param(["10.244.0.0/24", "10.244.1.0/24"], {"components": {}}, True, id="the network is used up"),
+        pytest.param(["10.244.0.0/24", "10.244.1.0/25"], {"components": {}}, False, id="a /25 is free"),
+        pytest.param(["10.244.0.0/24", "10.244.1.0/24"], {"components": {"kubelet": {}}}, False, id="no new node"),
+    ],
+)
+def test_new_node_needs_a_subnet_beside_the_larger_ones(subnets, newcomer, is_refused):
+    topology = {**fact(), "nodes": ["a", "b", "c"], "room_for_nodes": 4, "networks": {"pods": "10.244.0.0/23"}}
+    nodes = {name: {"node": {"spec": {"podCIDR": subnet}}} for name, subnet in zip("ab", subnets, strict=True)}
+    findings = _network_findings.check_room(PreflightFacts(topology, {**nodes, "c": newcomer}))
+    assert [(one.severity, "room for 2 nodes, but there are 3" in one.text) for one in findings] == [
+        (ERROR, True)
+    ] * is_refused

@@ -511,6 +511,18 @@ def test_pod_network_that_fills_up(room: int, warns: bool) -> None:
     )
 
 
+@pytest.mark.parametrize(
+    ("store", "prefix", "warns"), [("kubernetes", 24, True), ("kubernetes", 26, False), ("etcd", 24, False)]
+)
+def test_nodes_keep_their_larger_subnets(store: str, prefix: int, warns: bool) -> None:
+    """Three /24 leave room for four /26."""
+    network = {**facts().topology["network"], "store": store}
+    wanted = {"room_for_nodes": 16, "networks": {"pods": "10.244.0.0/22"}, "network": network}
+    subnets = [*(f"10.244.{number}.0/{prefix}" for number in range(3)), "10.244.3.0/26", "10.0.0.0/8", "no subnet"]
+    warning = "w network: 6 nodes use the pod network 10.244.0.0/22, which has room for 7 and cannot grow"
+    assert shown({"wanted": wanted, "api": {"pod_subnets": subnets}}) == [warning] * warns
+
+
 MEMBER = units(["etcd", "etcd_events", "master", "node", "containerd"])
 HEALTHY_EVENTS = {**MEMBER, "events_quorum": True}
 
