@@ -35,7 +35,7 @@ class Addon:
         kind: the kind of host, in the component table, that gets its images. Its smoke test has the same name.
         product: the name of its software, for messages about its ports.
         images: each variable that names one of its images, with the package in the component table.
-            An image without a package is added to bundles under its reference.
+            An image without a package is added to bundles under its tag, which its template then has to use.
         host_ports: the ports that it may take on nodes.
         host_paths: the fixed paths of nodes that its pods mount.
         directories: the variables that name its data directories on nodes.

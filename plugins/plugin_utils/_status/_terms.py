@@ -81,6 +81,13 @@ class StatusFinding:
     also: tuple[str, ...] = ()
     check: str = ""
 
+    def __post_init__(self) -> None:
+        """Refuse what the report would take for healthy, or leave out."""
+        if self.state not in (BROKEN, WARNING):
+            raise ValueError(f"The state of a finding is {BROKEN} or {WARNING}, not {self.state}: {self.what}")
+        if unknown := {self.category, *self.also}.difference(CATEGORIES):
+            raise ValueError(f"A finding has the unknown category {min(unknown)}: {self.what}")
+
 
 def format_count(number: int, word: str) -> str:
     """Return a number with its noun, such as "1 day" or "2 days"."""

@@ -89,6 +89,17 @@ def test_each_image_gets_into_a_bundle(addon):
 
 
 @for_each_addon
+def test_template_has_the_names_that_the_images_of_a_bundle_get(addon):
+    """An image from an archive has no digest of a registry, so a pod that names one would have to pull it."""
+    inventory = Inventory({"masters": ["m1"]}, {"m1": {**DEFAULTS, addon.switch: True}}, {}, {})
+    further = _further_images.build_packages(_further_images.list_references(inventory))
+    topology = {**fact(), "further_images": further}
+    imported = {image["archives"] for image in (*topology["images"].values(), *further.values())}
+    by_kind = objects(DEFAULTS[addon.template], cluster_topology=topology, artifacts_bundle="/bundle")
+    assert set(find_values(by_kind, "image")) <= imported
+
+
+@for_each_addon
 def test_template_takes_exactly_the_declared_host_ports(addon):
     by_kind = render(addon.name)
     assert find_host_ports(by_kind) | IMPLICIT_PORTS.get(addon.name, set()) == set(addon.host_ports)

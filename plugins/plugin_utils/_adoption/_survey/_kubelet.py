@@ -71,7 +71,7 @@ SECTION_DEFAULTS: Mapping[str, Mapping[str, Any]] = {
 """Sections that kubeadm fills with zeros, each with what the collection has there too."""
 
 UPSTREAM_DEFAULTS = {"podPidsLimit": -1, "seccompDefault": False, "resolvConf": "/etc/resolv.conf"}
-"""Defaults of Kubernetes that the collection changes."""
+"""Defaults of Kubernetes that the collection changes. C(test_defaults.py) finds a key of the role that is missing."""
 
 
 def survey_kubelet(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:

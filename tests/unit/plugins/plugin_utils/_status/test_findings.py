@@ -23,6 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model 
     SystemWorkload,
     VxlanTunnel,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import StatusFinding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
 
 from .examples import DAY, MASTERS, NOW, UNREACHABLE, facts, host
@@ -500,6 +501,14 @@ def subnets(**silent: str) -> dict[str, Any]:
 )
 def test_drift_and_the_network_of_pods(changes: dict[str, Any], expected: list[str]) -> None:
     assert shown(changes) == expected
+
+
+@pytest.mark.parametrize(
+    ("state", "category", "also"), [("unknown", "api", ()), ("broken", "apis", ()), ("broken", "api", ("apis",))]
+)
+def test_finding_that_the_report_would_miss_is_an_error(state: str, category: str, also: tuple[str, ...]) -> None:
+    with pytest.raises(ValueError, match="what is wrong"):
+        StatusFinding(state, category, "what is wrong", "command", also=also)
 
 
 @pytest.mark.parametrize(("room", "warns"), [(8, False), (7, True), (0, False)])
