@@ -19,13 +19,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
     _component_definitions,
+    _placeholders,
     _pool_definitions,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _program
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
+    _expressions,
+    _pool_settings,
+    _templates,
+)
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "certificate_days": {"type": "int", "default": 7},
@@ -86,6 +91,7 @@ class ActionModule(_base.Action):
         revisions = {}
         for pool, settings in _pool_settings.read_settings(self._templar, task_vars).items():
             renderer = _pool_definitions.PoolRenderer(self, task_vars, store=store, pool=pool)
+            self._warn_of_placeholders(pool, settings, task_vars)
             content = renderer.render(settings, certificate_days=arguments["certificate_days"])
             # A preview has not made the key.
             is_new = self._task.check_mode and store.read(_authority.TOKEN_KEY) is None
@@ -94,6 +100,21 @@ class ActionModule(_base.Action):
             definition: Definition = {**content, "revision": revisions[pool]}
             objects += _objects.build_pool_objects(pool, token=token, definition=definition, agent=archive)
         return objects, revisions
+
+    def _warn_of_placeholders(self, pool: str, settings: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
+        """This is no error, because a test such as for the membership in a group may give the right value."""
+        machine = _pool_settings.make_evaluator(self._templar, task_vars, settings)
+        templates = _templates.Templates(self, dict(task_vars))
+        for name in _pool_settings.list_set_variables(machine):
+            values = [machine.given()[name]]
+            if name.endswith("_template"):
+                with contextlib.suppress(_expressions.ExpressionError):
+                    values.append(templates.source(machine.evaluate_for_roles(name)))
+            if _placeholders.depends_on_identity(values, machine.given()):
+                self._display.warning(
+                    f"{name} depends on the name or the address of a host. The machines of the pool {pool} "
+                    f"all get its value for a placeholder. Give it a fixed value in settings of the pool."
+                )
 
 
 def _record_tokens(topology: Topology, *, former: Sequence[str]) -> None:

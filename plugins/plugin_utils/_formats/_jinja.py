@@ -47,11 +47,16 @@ def reads_only_attribute(text: str, *, variable: str, attribute: str) -> bool:
     return bool(reads) and len(reads) == list_variables(text).count(variable)
 
 
-def _parse_all(value: Any) -> Iterator[nodes.Template]:
+def list_texts(value: Any) -> Iterator[str]:
+    """Yield the texts in a value, at any depth."""
     if isinstance(value, Mapping):
         value = list(value.values())
     if isinstance(value, list):
         for item in value:
-            yield from _parse_all(item)
+            yield from list_texts(item)
     elif isinstance(value, str):
-        yield parse(value)
+        yield value
+
+
+def _parse_all(value: Any) -> Iterator[nodes.Template]:
+    return map(parse, list_texts(value))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import os
+import re
 import subprocess
 import sys
 import zipfile
@@ -52,6 +53,7 @@ COMMON = {
     "cluster_api_endpoint": "api.example.com:6443",
     "workers_kubelet_config": "{{ {'maxPods': 10 * 5} }}",
     "workers_kube_proxy_mode": "",
+    "workers_kube_proxy_flags": {"v": "{{ 4 if inventory_hostname == 'm1' else 2 }}"},
     "cluster_pools": {
         "web": {"network": "10.0.1.0/24", "maximum": 5},
         "batch": {
@@ -61,6 +63,7 @@ COMMON = {
             "settings": {
                 "container_runtime_name": "docker",
                 "workers_kubelet_config": {"maxPods": 20},
+                "workers_kube_proxy_flags": {"v": 2},
                 "node_keep_swap": "yes",
                 "node_firewall_networks": [],
                 "node_probe": "yes",
@@ -230,6 +233,14 @@ def test_only_the_pool_with_the_setting_gets_the_static_containerd(published):
     ]
     urls = [file["url"] for one in programs for file in one["amd64"]["files"] if file["path"].endswith("/containerd")]
     assert [url.rpartition("/")[2] for url in urls] == ["containerd", "containerd.static"]
+
+
+def test_variable_that_depends_on_the_name_of_a_host_gets_a_warning(published):
+    warning = r"(\w+) depends on the name or the address of a host. The machines of the pool (\w+)"
+    assert sorted(re.findall(warning, " ".join(published[1].split()))) == [
+        ("workers_kube_proxy_flags", "private"),
+        ("workers_kube_proxy_flags", "web"),
+    ]
 
 
 def test_roles_see_the_labels_of_a_pool(published):
