@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _fitness, _kubeadm_files, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _fixed
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _frozen_settings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_shape
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
@@ -56,10 +56,12 @@ def _make_plan(goal: str, state: _plan.AdoptionState) -> _plan.AdoptionPlan:
     return _plan.plan_finish(state, _memory.read().document)
 
 
-def _check_fixed_settings(state: _plan.AdoptionState, topology: Topology, hostvars: Mapping[str, Any]) -> None:
+def _check_frozen_settings(state: _plan.AdoptionState, topology: Topology, hostvars: Mapping[str, Any]) -> None:
     findings = []
     for name, record in state.records.items():
-        differences = _fixed.find_differences(record["fixed"], host=name, topology=topology, variables=hostvars[name])
+        differences = _frozen_settings.find_differences(
+            record["fixed"], host=name, topology=topology, variables=hostvars[name]
+        )
         findings += [PreflightFinding(difference, ERROR, (name,)) for difference in differences]
     errors = _checks.format_findings(findings, ERROR)
     if errors:
@@ -134,8 +136,8 @@ class ActionModule(_base.LocalAction):
         try:
             state = _read_state(topology, task_vars, lost=arguments["lost"])
             plan = _make_plan(goal, state)
-            if not (plan.is_final or plan.needs_admission):
-                _check_fixed_settings(state, topology, task_vars["hostvars"])
+            if not (plan.is_final or plan.needs_survey):
+                _check_frozen_settings(state, topology, task_vars["hostvars"])
             if goal == "finish" and plan.recorded:
                 self._guard_finish(task_vars)
             if goal == "finish" and arguments["confirmed"] != topology["name"] and not self._task.check_mode:

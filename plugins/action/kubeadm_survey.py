@@ -13,9 +13,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _admission,
+    _comparison,
     _directory,
-    _fixed,
+    _frozen_settings,
     _inventory_files,
     _keys,
     _propose,
@@ -40,39 +40,39 @@ class ActionModule(_base.LocalAction):
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "directory": {"type": "path", "default": ""},
-        "state": {"type": "str", "choices": ["written", "admitted"], "default": "written"},
+        "state": {"type": "str", "choices": ["written", "compared"], "default": "written"},
     }
     ERRORS = (_local.LocalError, _value_reader.VariableError, OSError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         hostvars = task_vars["hostvars"]
-        if arguments["state"] == "admitted":
+        if arguments["state"] == "compared":
             nodes = _cluster_topology.get_topology(task_vars)["nodes"]
-            return self._admit_inventory(_survey_hosts(nodes, hostvars), task_vars)
+            return self._compare_inventory(_survey_hosts(nodes, hostvars), task_vars)
         proposal = _survey_hosts(sorted(task_vars["groups"]["all"]), hostvars)
         directory = arguments["directory"].strip() or _expressions.load_declared_variables().get_default(
             "adopt_survey_directory"
         )
         return self._write_proposal(proposal, os.path.abspath(directory), hostvars)
 
-    def _admit_inventory(self, proposal: Proposal, task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _compare_inventory(self, proposal: Proposal, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Refuse an inventory that does not describe the cluster. Otherwise, return what the adoption needs to know."""
         topology = _cluster_topology.copy_topology(task_vars)
         hostvars = {host: task_vars["hostvars"][host] for host in topology["nodes"]}
         templates = _templates.Templates(self, task_vars)
-        problems = _admission.find_problems(
+        problems = _comparison.find_problems(
             proposal, topology=topology, hostvars=hostvars, read_template=templates.source
         )
         if problems or proposal.cluster is None:
             heading = "The cluster cannot be adopted with this inventory. Nothing was changed."
             raise _base.Refused("\n- ".join([heading, *problems]))
 
-        fixed = {}
+        frozen_settings = {}
         for host, variables in hostvars.items():
-            fixed[host] = _fixed.collect_settings(host=host, topology=topology, variables=variables)
+            frozen_settings[host] = _frozen_settings.collect_settings(host=host, topology=topology, variables=variables)
         return {
-            "fixed": fixed,
-            "daemon_sets": _admission.list_replaced_daemon_sets(proposal.cluster),
+            "frozen_settings": frozen_settings,
+            "daemon_sets": _comparison.list_replaced_daemon_sets(proposal.cluster),
             "key_holder": _keys.choose_key_holder(proposal.cluster).name,
         }
 

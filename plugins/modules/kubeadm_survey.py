@@ -32,10 +32,10 @@ options:
     default: ""
   state:
     description:
-      - V(written) writes the proposal.
-      - V(admitted) fails unless the inventory of the run has what is proposed. It needs the fact C(cluster_topology).
+      - V(written) writes the proposed inventory and the report.
+      - V(compared) writes nothing, and fails unless the inventory of the run has all that is proposed. It needs the fact C(cluster_topology).
     type: str
-    choices: [written, admitted]
+    choices: [written, compared]
     default: written
 """
 
@@ -53,20 +53,20 @@ plan:
   type: list
   elements: str
   sample: [write /srv/surveyed/report.md]
-fixed:
+frozen_settings:
   description: For each host, the settings that cannot change before the adoption is finished.
-  returned: if O(state=admitted)
+  returned: if O(state=compared)
   type: dict
   sample: {m1: {etcd_data_directory: /var/lib/etcd}}
 daemon_sets:
   description: The DaemonSets that units replace.
-  returned: if O(state=admitted)
+  returned: if O(state=compared)
   type: list
   elements: str
   sample: [kube-system/kube-proxy]
 key_holder:
   description: A master that has all private keys.
-  returned: if O(state=admitted)
+  returned: if O(state=compared)
   type: str
   sample: m1
 """

@@ -34,7 +34,7 @@ class AdoptionPlan:
 
     Attributes:
         recorded: the hosts that have a record of the adoption.
-        needs_admission: whether the cluster is surveyed and compared with the inventory first.
+        needs_survey: whether the cluster is surveyed and compared with the inventory first.
         is_untouched: whether kubeadm still runs all of the cluster.
         is_final: whether adopt_finish has begun, or is over.
         masters: the masters with a static pod to move, in the order of their moves.
@@ -46,7 +46,7 @@ class AdoptionPlan:
     """
 
     recorded: Sequence[str] = ()
-    needs_admission: bool = False
+    needs_survey: bool = False
     is_untouched: bool = False
     is_final: bool = False
     masters: Sequence[str] = ()
@@ -103,9 +103,9 @@ def plan_adoption(state: AdoptionState) -> AdoptionPlan:
         raise AdoptionError(
             f"the adoption has begun without {show_hosts(unrecorded)}. Add hosts to the inventory after adopt_finish."
         )
-    # The admission is repeated after an interruption: until hosts have our certificates, only the import of the keys
+    # The survey is repeated after an interruption: until hosts have our certificates, only the import of the keys
     # shows that pki has the CAs of this cluster.
-    return dataclasses.replace(plan, needs_admission=plan.is_untouched)
+    return dataclasses.replace(plan, needs_survey=plan.is_untouched)
 
 
 def plan_rollback(state: AdoptionState) -> AdoptionPlan:

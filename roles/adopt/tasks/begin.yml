@@ -10,14 +10,14 @@
   ansible.builtin.include_role:
     name: quorate.kubernetes.artifacts
     tasks_from: fetch
-  when: __adopt_plan.needs_admission
+  when: __adopt_plan.needs_survey
 
 - name: Keep copies of kubeadm's files, and record the adoption
   quorate.kubernetes.adopted_host:
     host: "{{ __adopt_host }}"
     state: begun
-    admission:
+    new_record:
       since: "{{ now().timestamp() | int }}"
-      fixed: "{{ __adopt_admitted.fixed[inventory_hostname] if __adopt_plan.needs_admission else {} }}"
+      fixed: "{{ __adopt_compared.frozen_settings[inventory_hostname] if __adopt_plan.needs_survey else {} }}"
       daemon_sets: "{{ __adopt_daemon_sets }}"
   when: __adopt_plan.masters + __adopt_plan.nodes != []

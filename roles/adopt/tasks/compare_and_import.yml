@@ -5,10 +5,10 @@
 
 - name: Compare the inventory with the cluster
   quorate.kubernetes.kubeadm_survey:
-    state: admitted
+    state: compared
   # One verdict for the cluster.
   run_once: true
-  register: __adopt_admitted
+  register: __adopt_compared
 
 - name: Import the CAs and keys
   quorate.kubernetes.kubeadm_keys:
@@ -17,5 +17,5 @@
     allow_workspace: "{{ pki_allow_workspace | default(false) }}"
   # One master sends them, and they become files of the control node.
   run_once: true
-  delegate_to: "{{ __adopt_admitted.key_holder }}"
+  delegate_to: "{{ __adopt_compared.key_holder }}"
   register: __adopt_imported

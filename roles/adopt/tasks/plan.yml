@@ -19,5 +19,5 @@
   register: __adopt_decided
 
 - name: Survey the cluster, and import its keys
-  ansible.builtin.include_tasks: admit.yml
-  when: __adopt_plan.needs_admission
+  ansible.builtin.include_tasks: compare_and_import.yml
+  when: __adopt_plan.needs_survey

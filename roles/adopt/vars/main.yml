@@ -10,7 +10,7 @@ __adopt_host:
   timeout: "{{ adopt_timeout }}"
 
 __adopt_plan: "{{ __adopt_decided.adoption }}"
-__adopt_daemon_sets: "{{ __adopt_admitted.daemon_sets if __adopt_plan.needs_admission else __adopt_plan.daemon_sets }}"
+__adopt_daemon_sets: "{{ __adopt_compared.daemon_sets if __adopt_plan.needs_survey else __adopt_plan.daemon_sets }}"
 
 __adopt_masters: "{{ lookup('quorate.kubernetes.plan', 'survey.masters') }}"
 __adopt_ready_masters: "{{ __adopt_masters | reject('in', __adopt_not_ready) | list }}"

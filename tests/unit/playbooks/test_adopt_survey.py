@@ -1,4 +1,4 @@
-"""Runs the survey and the admission with Ansible. A program in the place of ssh gives the recorded answers of the hosts."""
+"""Runs the survey and the comparison with Ansible. A program in the place of ssh gives the recorded answers of the hosts."""
 
 import json
 import os
@@ -29,18 +29,18 @@ if answer is None:
 mask = re.search(r"mask\W+([0-9a-f]{64})", module)[1]
 print(json.dumps({"masked": runpy.run_path(hosts["masking"])["apply_mask"](answer, mask)}))
 """
-ADMIT = """
+COMPARE = """
 - hosts: all
   gather_facts: false
   tasks:
     - import_role: {name: quorate.kubernetes.cluster, tasks_from: check}
       vars: {__cluster_manifests: false}
-    - import_role: {name: quorate.kubernetes.adopt, tasks_from: admit}
+    - import_role: {name: quorate.kubernetes.adopt, tasks_from: compare_and_import}
       check_mode: true
     - assert: {that: [__adopt_imported is changed, "(inventory_dir ~ '/pki') is not exists"]}
-    - import_role: {name: quorate.kubernetes.adopt, tasks_from: admit}
-    - import_role: {name: quorate.kubernetes.adopt, tasks_from: admit}
-    - assert: {that: [__adopt_imported is not changed, "__adopt_admitted.fixed.m2.node_address == '192.168.77.12'"]}
+    - import_role: {name: quorate.kubernetes.adopt, tasks_from: compare_and_import}
+    - import_role: {name: quorate.kubernetes.adopt, tasks_from: compare_and_import}
+    - assert: {that: [__adopt_imported is not changed, "__adopt_compared.frozen_settings.m2.node_address == '192.168.77.12'"]}
 """
 
 
@@ -79,12 +79,12 @@ def run(tmp_path):
     return playbook
 
 
-def test_inventory_of_the_survey_is_admitted_and_no_key_is_logged(run, tmp_path):
+def test_inventory_of_the_survey_is_accepted_and_no_key_is_logged(run, tmp_path):
     output = run("-vvv", "-i", "m1,m2,m3,w1", "quorate.kubernetes.adopt_survey")
     assert "The cluster can be adopted" in output
     output += "".join(path.read_text() for path in (tmp_path / "surveyed").rglob("*") if path.is_file())
-    (tmp_path / "admit.yml").write_text(ADMIT)
-    output += run("-vvv", "-i", "surveyed/hosts.yml", "admit.yml")
+    (tmp_path / "compare.yml").write_text(COMPARE)
+    output += run("-vvv", "-i", "surveyed/hosts.yml", "compare.yml")
     secrets = [BOX_KEYS[0]["secret"], *(text.splitlines()[2] for text in private_files(raw()).values() if text)]
     assert not [secret for secret in secrets if secret in output]
     assert '"mask"' not in output

@@ -64,7 +64,7 @@ def test_only_what_is_down_moves_without_a_guard():
     ("owners", "surveys"), [("- - - -", True), ("kkk - kkk k", True), ("kkk kkk kkk k", True), ("mkk kkk kkk k", False)]
 )
 def test_cluster_is_surveyed_until_a_part_moves(owners, surveys):
-    assert _plan.plan_adoption(cluster(owners)).needs_admission is surveys
+    assert _plan.plan_adoption(cluster(owners)).needs_survey is surveys
 
 
 @pytest.mark.parametrize(

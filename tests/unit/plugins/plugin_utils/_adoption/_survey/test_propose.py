@@ -8,8 +8,8 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _admission,
     _answer,
+    _comparison,
     _nodes,
     _report,
     _values,
@@ -80,7 +80,7 @@ def test_cluster_of_the_lab_gets_the_settings_of_the_lab_and_no_hardening():
         "masters_pod_security_level": "privileged",
     }
     assert found["addons_coredns"] is True
-    assert _admission.list_replaced_daemon_sets(proposal.cluster) == [
+    assert _comparison.list_replaced_daemon_sets(proposal.cluster) == [
         "kube-system/kube-proxy",
         "kube-flannel/kube-flannel-ds",
     ]

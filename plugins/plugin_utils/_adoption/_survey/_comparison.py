@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: admits an inventory to the adoption if it has all that a fresh survey proposes."""
+"""Private to quorate.kubernetes: compares an inventory with what a fresh survey proposes, before the adoption."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
     _dns,
-    _fixed,
     _flannel,
+    _frozen_settings,
     _inventory_check,
     _report,
     _user_inventory,
@@ -44,7 +44,7 @@ def find_problems(
 ) -> list[str]:
     """Return the reasons why the cluster cannot be adopted with this inventory.
 
-    Only the gravest kind is returned: refusals of the survey, wrong groups, changed fixed settings, or lost settings.
+    Only the gravest kind is returned: refusals of the survey, wrong groups, changed frozen settings, or lost settings.
     """
     cluster = proposal.cluster
     if proposal.is_refused or cluster is None:
@@ -55,18 +55,20 @@ def find_problems(
 
     proposed_inventory, _problems = _inventory_check.build_inventory(cluster, proposal.variables)
     proposed_topology = _topology.build_topology(proposed_inventory)
-    fixed_problems = []
+    frozen_problems = []
     losses = Proposal()
     for host in cluster.hosts:
         variables = hostvars[host.name]
-        fixed = _fixed.collect_settings(
+        frozen = _frozen_settings.collect_settings(
             host=host.name, topology=proposed_topology, variables=proposal.variables[host.name]
         )
-        fixed_problems += _fixed.find_differences(fixed, host=host.name, topology=topology, variables=variables)
+        frozen_problems += _frozen_settings.find_differences(
+            frozen, host=host.name, topology=topology, variables=variables
+        )
         for name, *keys in _find_lost_settings(proposal, cluster, host, variables, read_template, topology["versions"]):
             if name not in _user_inventory.read_variable(variables, ACCEPT_VARIABLE):
                 losses.add_note(_explain_loss(name, keys), host.name)
-    return fixed_problems or _report.format_notes(losses, Refusal)
+    return frozen_problems or _report.format_notes(losses, Refusal)
 
 
 def list_replaced_daemon_sets(cluster: KubeadmCluster) -> list[str]:

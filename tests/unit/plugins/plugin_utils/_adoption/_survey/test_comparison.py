@@ -1,12 +1,12 @@
-"""An inventory is admitted only if it keeps what the survey proposes."""
+"""An inventory is accepted only if it keeps what the survey proposes."""
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
-    _admission,
+    _comparison,
     _dns,
-    _fixed,
+    _frozen_settings,
     _inventory_check,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
@@ -26,7 +26,7 @@ def problems(changes, *edits):
     first = survey()
     topology, variables = inventory(first, changes)
     return " ".join(
-        _admission.find_problems(
+        _comparison.find_problems(
             survey(*edits),
             topology=topology,
             hostvars=variables,
@@ -45,7 +45,7 @@ def problems(changes, *edits):
     ],
     ids=str,
 )
-def test_admitted(changes):
+def test_accepted(changes):
     assert problems(changes) == ""
 
 
@@ -69,7 +69,7 @@ def test_lost_setting_is_named():
     ],
     ids=str,
 )
-def test_fixed_setting_cannot_be_accepted(changes):
+def test_frozen_setting_cannot_be_accepted(changes):
     assert "until adopt_finish" in problems({**changes, "adopt_accept_differences": list(changes)})
 
 
@@ -91,5 +91,5 @@ def test_cluster_has_changed_since_the_survey(reason):
 @pytest.mark.parametrize("record", [None, [], "text", {}, {"node_address": 1}], ids=repr)
 def test_damaged_record_is_a_difference(record):
     topology, variables = inventory(survey(), {})
-    [sentence] = _fixed.find_differences(record, host="m1", topology=topology, variables=variables["m1"])
+    [sentence] = _frozen_settings.find_differences(record, host="m1", topology=topology, variables=variables["m1"])
     assert "damaged" in sentence

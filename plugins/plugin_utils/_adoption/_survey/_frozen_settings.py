@@ -62,7 +62,7 @@ MASTER_SETTINGS = (
 
 
 def collect_settings(*, host: str, topology: Topology, variables: Mapping[str, Any]) -> dict[str, str]:
-    """Return the fixed settings of a host by their names in messages. Hosts store these names, so they must stay."""
+    """Return the frozen settings of a host by their names in messages. Hosts store these names, so they must stay."""
     host_topology = topology["hosts"][host]
     settings = {
         **topology["fixed_settings"],
@@ -92,7 +92,7 @@ def collect_settings(*, host: str, topology: Topology, variables: Mapping[str, A
 def find_differences(
     recorded: Mapping[str, Any], *, host: str, topology: Topology, variables: Mapping[str, Any]
 ) -> list[str]:
-    """Return a sentence for each fixed setting that the inventory changes.
+    """Return a sentence for each frozen setting that the inventory changes.
 
     C(recorded) comes from the host, so it may be anything.
     """
