@@ -9,8 +9,7 @@ It is the user's choice, and does not change the state of the cluster.
 from __future__ import annotations
 
 import dataclasses
-import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
@@ -21,28 +20,50 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model 
 
 CATEGORY = "hardening"
 
-# Patterns for a value as a flag would have it. A key that the inventory removes is empty, and has the default of upstream.
-_REMOVED = ""
-_FALSE = "|".join(_go_flags.FALSE)
-_TRUE = "|".join(_go_flags.TRUE)
-_NOT_TRUE = f"{_FALSE}|"
-_NOT_FALSE = f"{_TRUE}|"
-_NO_LIMIT = r"-\d+|0|"
-_PORT = r"[1-9]\d*"
-_NOT_LOOPBACK = r"(?!127\.).*"
+Condition = Callable[[str], bool]
+"""Judges a value as a flag would have it, in lower case. A key that the inventory removes is empty, and has the
+default of upstream.
+"""
 
 _API = "masters_api_server_flags"
 _KUBELET = "workers_kubelet_config"
 _KUBELET_FLAGS = "workers_kubelet_flags"
 
 
-def _match_list_with(item: str) -> str:
-    """Return a pattern for a comma-separated list that has the item."""
-    return f"(.*,)?({item})(,.*)?"
+def _is(*values: str) -> Condition:
+    return lambda text: text in [value.lower() for value in values]
 
 
-def _match_list_without(item: str) -> str:
-    return f"(?!{_match_list_with(item)}$).*"
+def _lists(*items: str) -> Condition:
+    """Return the condition that a comma-separated list has one of these items."""
+    return lambda text: any(map(_is(*items), text.split(",")))
+
+
+def _lacks(*items: str) -> Condition:
+    return lambda text: not _lists(*items)(text)
+
+
+def _is_no_limit(text: str) -> bool:
+    return text in ("", "0") or text.startswith("-")
+
+
+def _is_port(text: str) -> bool:
+    return text.isdecimal() and int(text) > 0
+
+
+def _is_not_loopback(text: str) -> bool:
+    return not text.startswith("127.")
+
+
+def _has_restricting_modes(text: str) -> bool:
+    return bool(text) and _lacks("AlwaysAllow")(text)
+
+
+_REMOVED = _is("")
+_FALSE = _is(*_go_flags.FALSE)
+_TRUE = _is(*_go_flags.TRUE)
+_FALSE_OR_REMOVED = _is(*_go_flags.FALSE, "")
+_TRUE_OR_REMOVED = _is(*_go_flags.TRUE, "")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,27 +75,25 @@ class HardeningRule:
     Attributes:
         kind: the kind of the hosts whose variables count.
         consequence: what it means if the default is off.
-        off: the settings that turn it off, each with the pattern of such values.
+        off: the settings that turn it off, each with the condition for its value.
         unless: the settings that make up for them, in the same form.
     """
 
     kind: str
     consequence: str
-    off: Mapping[str, str]
-    unless: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    off: Mapping[str, Condition]
+    unless: Mapping[str, Condition] = dataclasses.field(default_factory=dict)
 
 
-def _build_kubelet_rule(consequence: str, *, key: str, flag: str, off: str) -> HardeningRule:
+def _build_kubelet_rule(consequence: str, *, key: str, flag: str, off: Condition) -> HardeningRule:
     """Return the rule for an option that has both a key in the configuration file and a flag. The flag wins."""
     config_setting = f"{_KUBELET}.{key}"
     flag_setting = f"{_KUBELET_FLAGS}.{flag}"
-    set_and_off = f"(?=.)({off})"
-    set_and_not_off = f"(?!({off})$).+"
     return HardeningRule(
         "node",
         consequence,
-        off={config_setting: off, flag_setting: set_and_off},
-        unless={flag_setting: set_and_not_off},
+        off={config_setting: off, flag_setting: lambda text: bool(text) and off(text)},
+        unless={flag_setting: lambda text: bool(text) and not off(text)},
     )
 
 
@@ -84,7 +103,7 @@ RULES = (
         "Secrets are not encrypted in etcd",
         {
             "masters_encryption": _FALSE,
-            "masters_encrypted_resources": _match_list_without(r"secrets|\*\.\*?"),
+            "masters_encrypted_resources": _lacks("secrets", "*.", "*.*"),
             f"{_API}.encryption-provider-config": _REMOVED,
         },
     ),
@@ -92,17 +111,17 @@ RULES = (
         "master",
         "Pod Security admits privileged pods",
         {
-            "masters_pod_security_level": "privileged",
-            "masters_admission_config.PodSecurity.defaults.enforce": "privileged|",
+            "masters_pod_security_level": _is("privileged"),
+            "masters_admission_config.PodSecurity.defaults.enforce": _is("privileged", ""),
             f"{_API}.admission-control-config-file": _REMOVED,
-            f"{_API}.disable-admission-plugins": _match_list_with("PodSecurity"),
+            f"{_API}.disable-admission-plugins": _lists("PodSecurity"),
         },
     ),
     *(
         HardeningRule(
             "master",
             f"the admission plugin {name} does not run",
-            {f"{_API}.enable-admission-plugins": _match_list_without(name)},
+            {f"{_API}.enable-admission-plugins": _lacks(name)},
         )
         for name in ADMISSION_PLUGINS
     ),
@@ -116,12 +135,12 @@ RULES = (
         "master",
         "API servers authorize every request",
         {f"{_API}.authorization-config": _REMOVED},
-        unless={f"{_API}.authorization-mode": f"(?=.){_match_list_without('AlwaysAllow')}"},
+        unless={f"{_API}.authorization-mode": _has_restricting_modes},
     ),
     HardeningRule(
         "master",
         "the tokens of pods are valid for a year",
-        {f"{_API}.service-account-extend-token-expiration": _NOT_FALSE},
+        {f"{_API}.service-account-extend-token-expiration": _TRUE_OR_REMOVED},
     ),
     HardeningRule("master", "the tokens of deleted Secrets stay valid", {f"{_API}.service-account-lookup": _FALSE}),
     HardeningRule("master", "API servers do not verify kubelets", {f"{_API}.kubelet-certificate-authority": _REMOVED}),
@@ -131,7 +150,7 @@ RULES = (
         {
             f"{_API}.audit-log-path": _REMOVED,
             f"{_API}.audit-policy-file": _REMOVED,
-            "masters_audit_policy.rules": "level=None",
+            "masters_audit_policy.rules": _is("level=None"),
         },
     ),
     HardeningRule(
@@ -143,43 +162,43 @@ RULES = (
                 "masters_controller_manager_flags.profiling",
                 "masters_scheduler_config.enableProfiling",
             ),
-            _NOT_FALSE,
+            _TRUE_OR_REMOVED,
         ),
     ),
     HardeningRule(
         "master",
         "the controller manager or the scheduler listens on the network",
         dict.fromkeys(
-            ("masters_controller_manager_flags.bind-address", "masters_scheduler_flags.bind-address"), _NOT_LOOPBACK
+            ("masters_controller_manager_flags.bind-address", "masters_scheduler_flags.bind-address"), _is_not_loopback
         ),
     ),
     HardeningRule(
         "master",
         "all controllers share one user",
-        {"masters_controller_manager_flags.use-service-account-credentials": _NOT_TRUE},
+        {"masters_controller_manager_flags.use-service-account-credentials": _FALSE_OR_REMOVED},
     ),
     HardeningRule("etcd", "etcd accepts client certificates as peers", {"etcd_flags.peer-cert-allowed-cn": _REMOVED}),
     _build_kubelet_rule(
-        "containers get no default seccomp profile", key="seccompDefault", flag="seccomp-default", off=_NOT_TRUE
+        "containers get no default seccomp profile", key="seccompDefault", flag="seccomp-default", off=_FALSE_OR_REMOVED
     ),
-    _build_kubelet_rule("pods have no process limit", key="podPidsLimit", flag="pod-max-pids", off=_NO_LIMIT),
+    _build_kubelet_rule("pods have no process limit", key="podPidsLimit", flag="pod-max-pids", off=_is_no_limit),
     _build_kubelet_rule(
         "kubelet accepts anonymous requests", key="authentication.anonymous.enabled", flag="anonymous-auth", off=_TRUE
     ),
     _build_kubelet_rule(
-        "kubelet authorizes every request", key="authorization.mode", flag="authorization-mode", off="AlwaysAllow"
+        "kubelet authorizes every request", key="authorization.mode", flag="authorization-mode", off=_is("AlwaysAllow")
     ),
     _build_kubelet_rule(
-        "kubelet has a port without authentication", key="readOnlyPort", flag="read-only-port", off=_PORT
+        "kubelet has a port without authentication", key="readOnlyPort", flag="read-only-port", off=_is_port
     ),
     HardeningRule(
         "node",
         "NetworkPolicies are not enforced",
-        {"cluster_network_policy": "none", "node_ignores_network_policy": _TRUE},
+        {"cluster_network_policy": _is("none"), "node_ignores_network_policy": _TRUE},
         # A CNI of the user may enforce them.
-        unless={"cluster_network": "none", "cluster_network_policy": "external"},
+        unless={"cluster_network": _is("none"), "cluster_network_policy": _is("external")},
     ),
-    HardeningRule("node", "NetworkPolicies fail open", {"cluster_network_policy_failure": "open"}),
+    HardeningRule("node", "NetworkPolicies fail open", {"cluster_network_policy_failure": _is("open")}),
 )
 
 
@@ -217,12 +236,12 @@ def _check_rule(rule: HardeningRule, machines: Mapping[str, MachineSettings]) ->
             yield _build_note(f"hardening is off{where}: {rule.consequence}, because of {setting}", setting)
 
 
-def _find_matches(patterns: Mapping[str, str], variables: Mapping[str, Any]) -> list[str]:
-    """Return the settings whose value matches their pattern."""
+def _find_matches(conditions: Mapping[str, Condition], variables: Mapping[str, Any]) -> list[str]:
+    """Return the settings whose value meets their condition."""
     settings = []
-    for setting, pattern in patterns.items():
+    for setting, condition in conditions.items():
         text = _read_setting(setting, variables)
-        if text is not None and re.fullmatch(pattern, text, re.IGNORECASE):
+        if text is not None and condition(text.lower()):
             settings.append(setting)
     return settings
 
@@ -235,7 +254,7 @@ def _read_setting(setting: str, variables: Mapping[str, Any]) -> str | None:
             return None
         value = value[key]
         if value is None:
-            return _REMOVED
+            return ""
         if key.endswith("_flags") and isinstance(value, Mapping):
             value = _go_flags.normalize(value)
     return format_flag_value(value)
