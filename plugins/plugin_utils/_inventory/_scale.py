@@ -3,7 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the record of a cluster's size, and of the defaults that it was built with.
 
-The record is in the directory of the CAs, because no run can change a cluster without that directory.
+Both decide the defaults of variables, and both have to outlast an update of the collection. Existing clusters have the
+file scale.json, and templates of users read C(cluster_topology.scale), so these names stay, although only two fields
+are about the size. The record is in the directory of the CAs, because no run can change a cluster without that.
+
+To add a default that could harm a running cluster, add a field to L(ScaleRecord) and a line to NEW_CLUSTER_DEFAULTS.
+C(_records/_scale_record.py) turns it on for new clusters.
 """
 
 from __future__ import annotations
