@@ -53,11 +53,8 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "pod_security": {"type": "dict", "default": {}},
     "reducible": {"type": "list", "elements": "str", "default": []},
     "relative_to": {"type": "path"},
-    "state": {
-        "type": "str",
-        "choices": ["absent", "fetched", "inspected", "present", "removable"],
-        "default": "present",
-    },
+    "state": {"type": "str", "choices": ["absent", "present"], "default": "present"},
+    "stop_after": {"type": "str", "choices": ["comparison", "checks", "change"], "default": "change"},
     "wait": {"type": "bool", "default": True},
     "wait_timeout": {"type": "float", "default": 300},
 }
@@ -81,7 +78,7 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         directory = str(arguments["relative_to"] or task_vars.get("playbook_dir") or ".")
-        is_absent = arguments["state"] in ("absent", "removable")
+        is_absent = arguments["state"] == "absent"
         if not is_absent:
             problems = _row.check_chart(arguments["name"], arguments["chart"], directory=directory)
             lines = [f"{problem.what}. {problem.remedy}." for problem in problems]
@@ -115,7 +112,8 @@ class _Release:
         self._helm = helm
         self._topology = _cluster_topology.get_topology(task_vars)
         self._store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"] or "")
-        self._changes_cluster = not action._task.check_mode and arguments["state"] in ("absent", "present")
+        self._stop_after: str = arguments["stop_after"]
+        self._changes_cluster = not action._task.check_mode and self._stop_after == "change"
         self._history = _history.ReleaseHistory()
         self._values: Mapping[str, Any] = {}
         self._chart_text = ""
@@ -124,16 +122,12 @@ class _Release:
         self.result: dict[str, Any] = {"changed": False, "plan": [], "diff": []}
 
     def ensure_present(self) -> None:
-        """Install or upgrade the release if it differs.
-
-        With the state C(fetched), only download and render the chart. With C(inspected), only read it.
-        """
+        """Install or upgrade the release if it differs, or go only as far as C(stop_after) says."""
         directory = self._arguments["relative_to"]
         self._values = _values.read_values(self.chart, directory=directory, loader=self._action._loader)
         setting = _expressions.Evaluator(self._action._templar, self._variables).evaluate_for_roles
         source = _source.ChartSource(self.chart, directory, self._helm, setting, self._show_progress)
-        only_inspects = self._arguments["state"] == "inspected"
-        if not self._action._task.check_mode and not only_inspects:
+        if not self._action._task.check_mode and self._stop_after != "comparison":
             source.pin(source.digest)
         cluster = self._observe()
         before = self._history.deployed.objects if self._history.deployed else []
@@ -141,10 +135,10 @@ class _Release:
         reason = self._history.explain_difference(source.digest, self._values)
         if not reason and missing:
             reason = "objects are missing"
-        if only_inspects:
+        if self._stop_after == "comparison":
             if reason:
                 self.result["kube_versions"] = {self.chart.title: source.content.kube_version}
-        elif self._arguments["state"] == "fetched":
+        elif self._stop_after == "checks":
             if reason:
                 self._check_early(self._build_wanted(source), cluster, before=before)
         elif reason:
@@ -271,14 +265,14 @@ class _Release:
         self._warn(cluster.explain_refused_pods(rendering.objects))
 
     def ensure_absent(self) -> None:
-        """Uninstall the release if it exists. With the state C(removable), only check that this is possible."""
+        """Uninstall the release if it exists, or only check that this is possible."""
         cluster = self._observe()
         last = self._history.last
         if not cluster or not last:
             return
         self._helm.require()
         self._refuse_data_loss(last.delete_hooks, cluster)
-        if self._arguments["state"] == "removable":
+        if self._stop_after != "change":
             return
 
         owned = list(cluster.find_owned(self._history.in_effect))
@@ -400,9 +394,7 @@ class _Release:
         definitions: Sequence[_objects.KubernetesObject] = (),
     ) -> _render.RenderedRelease:
         self._chart_text = wanted.content.text
-        is_early = self._arguments["state"] == "fetched" or (
-            self._arguments["after_changes"] and not self._changes_cluster
-        )
+        is_early = self._stop_after == "checks" or (self._arguments["after_changes"] and not self._changes_cluster)
         kubernetes = self._topology["versions"]["kubernetes"]
         try:
             rendering = _render.render(

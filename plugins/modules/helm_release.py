@@ -88,12 +88,18 @@ options:
     description: The directory of the inventory, where relative paths begin. The default is that of the playbook.
     type: path
   state:
-    description:
-      - V(fetched) downloads, pins and renders the chart, and does not change the cluster. V(removable) only refuses what V(absent) would.
-      - V(inspected) only returns RV(kube_versions).
+    description: Whether the release is installed.
     type: str
-    choices: [absent, fetched, inspected, present, removable]
+    choices: [absent, present]
     default: present
+  stop_after:
+    description: How far the task goes. Only V(change) changes the cluster.
+    type: str
+    choices:
+      comparison: Compares the release with the inventory, and returns RV(kube_versions).
+      checks: Also pins and renders the chart, and refuses early what the change would refuse.
+      change: Installs, upgrades or uninstalls the release.
+    default: change
   wait:
     description: Whether to wait until the objects are ready, or gone.
     type: bool
@@ -116,7 +122,7 @@ EXAMPLES = r"""
 RETURN = r"""
 kube_versions:
   description: The C(kubeVersion) of the chart, for each release that V(present) would install or upgrade.
-  returned: with V(inspected), if the release differs
+  returned: with O(stop_after=comparison), if the release differs
   type: dict
   sample: {shop/shop: "< 1.37.0-0"}
 plan:

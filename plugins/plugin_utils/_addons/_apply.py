@@ -66,10 +66,10 @@ class AddonInstaller:
         """Download the charts, and refuse now what Helm would refuse later."""
         self._has_removed = any(removal.is_early for removal in removals)
         for removal in removals:
-            self._uninstall(removal, state="removable")
+            self._uninstall(removal, stop_after="checks")
         for addon in addons:
             if addon.chart:
-                self._run_helm_release(addon, state="fetched")
+                self._run_helm_release(addon, stop_after="checks")
 
     def inspect(self) -> dict[str, Any]:
         """Return what the add-ons need of Kubernetes. L(fetch) decides whether a chart that fails stops the run."""
@@ -84,7 +84,7 @@ class AddonInstaller:
             if not addon.chart:
                 continue
             try:
-                kube_versions.update(self._run_helm_release(addon, state="inspected").get("kube_versions", {}))
+                kube_versions.update(self._run_helm_release(addon, stop_after="comparison").get("kube_versions", {}))
             except _base.Refused as error:
                 unread.append(str(error))
         types = [{"api_version": version, "kind": kind, "places": found} for (version, kind), found in places.items()]
@@ -112,7 +112,7 @@ class AddonInstaller:
         C(applied) are all objects of the inventory.
         """
         self._has_removed = True
-        self._uninstall(removal, state="absent")
+        self._uninstall(removal, stop_after="change")
         names = {(identity.kind, identity.name) for identity in removal.objects}
         arguments = {
             "delete": [dataclasses.asdict(identity) for identity in removal.objects],
@@ -206,24 +206,25 @@ class AddonInstaller:
         return changed or record in self._changed_objects
 
     def _install_chart(self, addon: Addon) -> bool:
-        changed = bool(self._run_helm_release(addon, state="present").get("changed"))
+        changed = bool(self._run_helm_release(addon, stop_after="change").get("changed"))
         # Helm deletes an object that has left the chart, also if an earlier add-on has just taken it over.
         if changed and not self._check_mode:
             for record, objects in self._changed_objects.items():
                 self.apply(objects, record=record)
         return changed
 
-    def _uninstall(self, removal: _plan.AddonRemoval, *, state: str) -> None:
+    def _uninstall(self, removal: _plan.AddonRemoval, *, stop_after: str) -> None:
         for release in removal.releases:
             namespace, _slash, name = release.partition("/")
             addon = Addon(removal.name, chart={"namespace": namespace, "release": name})
-            self._run_helm_release(addon, state=state)
+            self._run_helm_release(addon, state="absent", stop_after=stop_after)
 
-    def _run_helm_release(self, addon: Addon, *, state: str) -> dict[str, Any]:
+    def _run_helm_release(self, addon: Addon, *, stop_after: str, state: str = "present") -> dict[str, Any]:
         arguments = {
             "name": addon.name,
             "chart": dict(addon.chart),
             "state": state,
+            "stop_after": stop_after,
             "wait": addon.wait,
             "relative_to": self._variables.directory,
             "helm": self._variables["addons_helm"],

@@ -167,15 +167,15 @@ def test_hook_that_would_delete_data_is_refused(node):
     values = {"objects": [shop.thing("Namespace", f"{node.namespace}-data", hook="pre-install,pre-upgrade")]}
     node.run(values)
     assert f"would delete Namespace {node.namespace}-data" in node.refusal(
-        {**values, "greeting": "welcome"}, state="fetched"
+        {**values, "greeting": "welcome"}, stop_after="checks"
     )
 
 
 @long
 def test_early_check_of_an_uninstall_needs_helm_and_deletes_nothing(node):
     node.run()
-    assert "was not found" in node.refusal(state="removable", helm="./nothing")
-    assert not node.run(state="removable")["changed"]
+    assert "was not found" in node.refusal(state="absent", stop_after="checks", helm="./nothing")
+    assert not node.run(state="absent", stop_after="checks")["changed"]
     assert node.statuses() == ["deployed"]
 
 
@@ -216,7 +216,7 @@ def test_other_checkout_finds_no_change(node):
     node.run(row={"values_files": ["vault.yml"]})
     other = ControlNode(node.folder / "other", node.cluster)
     other.namespace = node.namespace
-    assert other.is_unchanged({"word": VAULTED}, state="fetched")
+    assert other.is_unchanged({"word": VAULTED}, stop_after="checks")
     shop.write(other.folder / "shop", "1.1.0")
     assert "chart shop 1.0.0 -> shop 1.1.0 (another chart)" in other.run({"word": VAULTED})["output"]
 
@@ -226,7 +226,7 @@ def test_only_a_server_of_the_inventory_is_used(node):
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         node.servers = [down := f"https://127.0.0.1:{closed.getsockname()[1]}"]
-        assert f"reaches no API server that is ready: {down}" in node.refusal(state="fetched")
+        assert f"reaches no API server that is ready: {down}" in node.refusal(stop_after="checks")
         node.servers.append(node.cluster.server)
         (node.folder / "kubeconfig").write_text(node.cluster.kubeconfig.read_text().replace(node.cluster.server, down))
         node.environment |= {
@@ -304,7 +304,7 @@ def test_plan_depends_on_the_inputs_and_not_on_generated_values(node):
 def test_inspection_returns_the_kube_version_only_of_a_release_that_would_change(node):
     chart = node.folder / "shop/Chart.yaml"
     chart.write_text('apiVersion: v2\nname: shop\nversion: 1.0.0\nkubeVersion: "< 1.99.0-0"\n')
-    assert node.run(state="inspected")["kube_versions"] == {f"{node.namespace}/shop": "< 1.99.0-0"}
+    assert node.run(stop_after="comparison")["kube_versions"] == {f"{node.namespace}/shop": "< 1.99.0-0"}
     assert node.statuses() == []
     node.run(wait=False)
-    assert "kube_versions" not in node.run(state="inspected")
+    assert "kube_versions" not in node.run(stop_after="comparison")

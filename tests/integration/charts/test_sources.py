@@ -83,7 +83,7 @@ def pin(node):
 @pytest.mark.parametrize("source", ["repository", pytest.param("oci", marks=long)])
 def test_remote_chart_is_pinned_and_cached(new, source, request):
     row, publish = request.getfixturevalue(source)
-    assert not new.run(row=row, state="fetched")["changed"]
+    assert not new.run(row=row, stop_after="checks")["changed"]
     assert (new.folder / "artifacts.lock.txt").read_text() == pin(new)
 
     (new.folder / "shop/values.yaml").write_text("greeting: replaced\n")
@@ -91,7 +91,7 @@ def test_remote_chart_is_pinned_and_cached(new, source, request):
     assert "+  greeting: hello" in new.run(row={**row, "values_files": ["vault.yml"]}, check=True)["output"]
     assert [call[1] for call in new.calls()] == ["version", "template"]
     shutil.rmtree(new.folder / "cache")
-    assert "artifacts.lock.txt expects SHA-256" in new.refusal(row=row, state="fetched")
+    assert "artifacts.lock.txt expects SHA-256" in new.refusal(row=row, stop_after="checks")
 
 
 @long
@@ -103,7 +103,7 @@ def test_only_a_real_run_with_a_good_download_pins(new, source, request):
         ({"version": "2.0.0"}, "not found"),
         ({"ca_file": ""}, "certificate"),
     ]:
-        assert cause in new.refusal(row={**row, **wrong}, state="fetched")
+        assert cause in new.refusal(row={**row, **wrong}, stop_after="checks")
     assert new.run(row=row, check=True)["changed"]
     assert not (new.folder / "artifacts.lock.txt").exists()
 
@@ -121,7 +121,7 @@ def test_plain_http_needs_a_pin(new, request):
     new.helm("repo", "index", "packed")
     web.files |= {f"/{path.name}": path.read_bytes() for path in new.folder.glob("packed/*")}
     row = {"repository": web.url, "version": "1.0.0"}
-    assert "plain HTTP" in new.refusal(row=row, state="fetched")
+    assert "plain HTTP" in new.refusal(row=row, stop_after="checks")
     (new.folder / "artifacts.lock.txt").write_text(pin(new))
     assert new.run(row=row, check=True)["changed"]
 
@@ -140,7 +140,7 @@ def test_plain_http_needs_a_pin(new, request):
 )
 def test_mistake_is_found_before_the_run(new, arguments, expected):
     new.helm("package", "shop", "--destination=packed")
-    assert expected in new.refusal(state="fetched", **arguments)
+    assert expected in new.refusal(stop_after="checks", **arguments)
 
 
 @long
@@ -148,4 +148,4 @@ def test_chart_that_asks_the_cluster_does_not_stop_its_bootstrap(new):
     (new.folder / "shop/templates/check.yaml").write_text(
         '{{ if not (.Capabilities.APIVersions.Has "a.b/v1") }}{{ fail "no a.b" }}{{ end }}'
     )
-    assert "cannot be rendered yet" in new.run(state="fetched")["output"]
+    assert "cannot be rendered yet" in new.run(stop_after="checks")["output"]

@@ -51,6 +51,6 @@ def test_uninstall_is_checked_before_the_run():
     plan = _plan.plan_addons({}, {"shop": AddonRecord(releases=("web/shop",))}, applied=[], allowed=["shop"])
     with pytest.raises(_base.Refused, match="Add-on shop: no Helm"):
         cluster.fetch([], plan.removals)
-    assert [(one.arguments["state"], one.arguments["chart"]) for one in calls] == [
-        ("removable", {"namespace": "web", "release": "shop"})
+    assert [(one.arguments["state"], one.arguments["stop_after"], one.arguments["chart"]) for one in calls] == [
+        ("absent", "checks", {"namespace": "web", "release": "shop"})
     ]
