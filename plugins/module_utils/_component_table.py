@@ -28,6 +28,8 @@ END_OF_LIFE: Mapping[str, Mapping[str, str]] = {
 VULNERABLE: Mapping[str, Mapping[str, str]] = {
     "coredns": {"1.13.1": "CVE-2026-26018"},
     "docker": {"29.8.1": "CVE-2026-92543"},
+    "metallb_controller": {"0.16.1": "CVE-2026-33186"},
+    "metallb_speaker": {"0.16.1": "CVE-2026-33186"},
     "runc": {"1.5.2": "CVE-2026-119101"},
 }
 """Former defaults with a known vulnerability.

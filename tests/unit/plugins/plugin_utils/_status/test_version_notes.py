@@ -8,6 +8,7 @@ import datetime
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _versions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _page, _report, _text, _version_notes
 
 from .examples import facts
@@ -62,6 +63,12 @@ def test_end_of_life_is_noted_after_its_last_day(hours, count):
     day = _component_table.END_OF_LIFE["kubernetes"][_component_table.KUBERNETES[-1]]
     now = datetime.datetime.fromisoformat(f"{day}T00:00:00+00:00").timestamp() + hours * 3600
     assert sum(day in note for note in _version_notes.build_notes(dataclasses.replace(base, now=now))) == count
+
+
+def test_vulnerable_addon_is_noted():
+    found = cluster({"metallb_controller": "0.16.1", "metallb_speaker": "0.16.1"})
+    found.topology["packages"] = _versions.list_used_packages([[_component_table.ADDRESSES]])
+    assert sum("CVE-2026-33186" in note for note in _version_notes.build_notes(found)) == 2
 
 
 def test_each_supported_version_has_its_end_of_life():
