@@ -53,6 +53,14 @@ def node_with_version(kubelet: bytes) -> bytes:
     return _objects.PREFIX + message
 
 
+def lease(renewed: int) -> bytes:
+    """A Lease that has only spec.renewTime."""
+    message = _protobuf.encode_message([(1, renewed)])
+    for field in (4, 2, 2):
+        message = _protobuf.encode_message([(field, message)])
+    return _objects.PREFIX + message
+
+
 def write(
     path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | None]], *, first_revision: int = 2
 ) -> Path:

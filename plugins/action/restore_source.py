@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
     _fitting,
     _snapshot,
     _snapshot_files,
+    _snapshot_origin,
 )
 
 # Files of the run. Ansible deletes them at its end.
@@ -51,6 +52,7 @@ class ActionModule(_base.LocalAction):
             path_to_restore, notes = _fit_once(
                 fitter, path, sha256=facts["sha256"], writes_copy=will_restore and not self._task.check_mode
             )
+            written = _snapshot_origin.read_last_write(path)
         except _fitting.ERRORS as error:
             verb = "changed" if arguments["state"] == "checked" else "stopped"
             raise _base.Refused(f"Nothing was {verb}. {error}") from None
@@ -62,7 +64,7 @@ class ActionModule(_base.LocalAction):
         return {
             "size": facts["size"],
             "sha256": facts["sha256"],
-            "modified": facts["modified"],
+            "modified": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(written)) if written else facts["modified"],
             "path": path_to_restore,
             "notes": notes,
             "snapshot": str(path),

@@ -78,7 +78,7 @@ member:
   description: The IDs of the member and its cluster, the end of its log, and the digest of the snapshot or why there is none. Empty without data.
   returned: always
   type: dict
-  sample: {cluster: 9f86d081884c7d65, member: 2c26b46b68ffc68f, term: 2, index: 4711, written: 1795262400, replaces: {}, sha256: 9f86d0...}
+  sample: {cluster: 9f86d081884c7d65, member: 2c26b46b68ffc68f, term: 2, index: 4711, replaces: {}, sha256: 9f86d0...}
 """
 
 import contextlib
@@ -93,7 +93,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _failure
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
     _client,
     _data_copy,
-    _log,
     _log_end,
     _model,
     _observe,
@@ -128,13 +127,7 @@ class EtcdData:
     def read_log(self) -> None:
         member, cluster = _observe.read_hex_ids(self._files.log)
         record = _files.read_json(f"{self._files.member}/{_snapshot_plan.RECORD_FILE}") or {}
-        paths = _log.list_files(self._files.log) or [self._files.database]
-        self.facts.update(
-            cluster=cluster or "",
-            member=member or "",
-            replaces=record.get("replaces", {}),
-            written=int(os.path.getmtime(paths[-1])),
-        )
+        self.facts.update(cluster=cluster or "", member=member or "", replaces=record.get("replaces", {}))
         with self._noting_damage():
             position = _data_copy.read_log_end(self._files.log).position
             self.facts.update(term=position.term, index=position.entry)

@@ -134,7 +134,7 @@ sha256:
   returned: success
   type: str
 modified:
-  description: When it was written, in UTC.
+  description: When the masters last wrote to its data, in UTC. If the data does not tell, it is the time of the file.
   returned: success
   type: str
 path:

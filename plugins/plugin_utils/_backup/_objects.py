@@ -40,6 +40,11 @@ POD_CIDRS_FIELD = 7
 # The nested fields status, nodeInfo and kubeletVersion of a Node.
 _KUBELET_VERSION_FIELDS = (3, 7, 7)
 
+# The nested fields spec and renewTime of a Lease, and the seconds of such a time.
+_RENEW_TIME_FIELDS = (2, 4)
+_SECONDS_FIELD = 1
+_YEAR_10000 = 253402300800
+
 _CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\\s]+)-----END CERTIFICATE-----")
 
 
@@ -86,6 +91,18 @@ def parse_kubelet_version(node: bytes) -> _version.Version | None:
         return _version.parse(value.decode())
     except (_protobuf.ProtobufError, _version.VersionError, ValueError):
         return None
+
+
+def parse_renew_time(lease: bytes) -> int | None:
+    """Return when a Lease was renewed, in seconds since 1970, or None if that cannot be read."""
+    value = _unwrap(lease)
+    try:
+        for field in _RENEW_TIME_FIELDS:
+            value = _protobuf.read_field(value, field)
+        seconds = dict(_protobuf.parse_fields(value)).get(_SECONDS_FIELD)
+    except _protobuf.ProtobufError:
+        return None
+    return seconds if isinstance(seconds, int) and seconds < _YEAR_10000 else None
 
 
 def remove_data_entry(stored: bytes, name: str) -> bytes:

@@ -9,11 +9,15 @@ import dataclasses
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _objects, _snapshot
 
 _ALARM_MEMBER_FIELD = 1
 _ALARM_KIND_FIELD = 2
 _CORRUPT = 2
+
+_LEASES = b"/registry/leases/kube-system/"
+_LEASES_OF_MASTERS = (_LEASES + b"apiserver-", _LEASES + b"kube-controller-manager", _LEASES + b"kube-scheduler")
+"""They are renewed every few seconds. Other Leases have the time of a worker, which is not trusted."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -43,3 +47,18 @@ def read_revision(path: Path) -> int:
     with _snapshot.open_database(path) as database:
         last = max((revision for revision, _record in database.read_items(_snapshot.RECORDS_BUCKET)), default=b"")
     return int.from_bytes(last[:8], "big")
+
+
+def read_last_write(path: Path) -> int | None:
+    """Read when the masters last wrote to this data, in seconds since 1970. Return None if no Lease tells.
+
+    The times of files do not tell: each copy sets them, and so does each start of a member.
+    """
+    lease = b""
+    with _snapshot.open_database(path) as database:
+        for _revision, record in database.read_items(_snapshot.RECORDS_BUCKET):
+            # Parsing each record would take much longer.
+            if _LEASES in record and _protobuf.read_field(record, _snapshot.PATH_FIELD).startswith(_LEASES_OF_MASTERS):
+                # The record of a deletion has no content.
+                lease = _protobuf.read_field(record, _snapshot.CONTENT_FIELD) or lease
+    return _objects.parse_renew_time(lease)

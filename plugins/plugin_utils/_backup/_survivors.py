@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import time
 from pathlib import Path
 from typing import Any
 
@@ -30,7 +31,7 @@ def load(host: str) -> _recovery_plan.MemberData | None:
 
 
 def add_revision(member: _recovery_plan.MemberData, snapshot: Path) -> _recovery_plan.MemberData:
-    """Return the member with the revision of its snapshot, or with the reason why that is not usable."""
+    """Return the member with the revision and the time of its snapshot, or with the reason why that is not usable."""
     if not snapshot.exists():
         return member
     try:
@@ -38,6 +39,8 @@ def add_revision(member: _recovery_plan.MemberData, snapshot: Path) -> _recovery
         # Without its ID, any alarm may be its own.
         if corrupt & {member.member, f"{_model.UNKNOWN_MEMBER:x}"} or (corrupt and not member.member):
             return dataclasses.replace(member, damage="it has the alarm CORRUPT")
-        return dataclasses.replace(member, revision=_snapshot_origin.read_revision(snapshot))
+        seconds = _snapshot_origin.read_last_write(snapshot)
+        written = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(seconds)) if seconds else ""
+        return dataclasses.replace(member, revision=_snapshot_origin.read_revision(snapshot), written=written)
     except _snapshot.SnapshotError as error:
         return dataclasses.replace(member, problem=str(error))

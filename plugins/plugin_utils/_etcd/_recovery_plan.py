@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import dataclasses
 import re
-import time
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
@@ -30,7 +29,7 @@ class MemberData:
         cluster: ID of its cluster; empty if the log does not tell.
         member: likewise, its own ID.
         position: the end of its log.
-        written: when the log was last changed, by the clock of the host, in the format of the names of snapshots.
+        written: when the masters last wrote to its data, in the format of the names of snapshots; empty if unknown.
         replaces: for restored data, up to where it replaces the log of each former cluster.
         damage: what is damaged. If there is a snapshot all the same, it has the database without the log.
         problem: why data that may be intact could not be read.
@@ -67,12 +66,11 @@ def parse_member(host: str, facts: Any) -> MemberData:
             cluster=_parse_id(facts.get("cluster", "")),
             member=_parse_id(facts.get("member", "")),
             position=Position(int(facts.get("term", 0)), int(facts.get("index", 0))),
-            written=time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(facts.get("written", 0))),
             replaces={_parse_id(cluster): Position(int(term), int(index)) for cluster, (term, index) in replaces},
             damage=to_one_line(facts.get("damage", "")),
             problem=to_one_line(facts.get("problem", "")),
         )
-    except (AttributeError, TypeError, ValueError, OverflowError, OSError):
+    except (AttributeError, TypeError, ValueError, OverflowError):
         return MemberData(host, problem="The host has returned invalid data.")
 
 
@@ -130,7 +128,11 @@ def _may_be_newer(member: MemberData, newest: MemberData | None) -> bool:
 
 
 def check_backups(newest: MemberData, backups: Sequence[Backup]) -> None:
-    """Raise an error if a backup is newer. The revision of one from an earlier cluster, as before a reset, says nothing."""
+    """Raise an error if a backup is newer.
+
+    The revision of one from an earlier cluster, as before a reset, says nothing. But if the time of the member is
+    unknown, each backup may be a later one.
+    """
     related = [backup for backup in backups if newest.member in backup.members or backup.saved > newest.written]
     backup = max(related, key=lambda backup: backup.revision, default=None)
     if backup and backup.revision > newest.revision:
@@ -155,7 +157,9 @@ def describe_member(member: MemberData) -> str:
     if member.position.entry:
         details.append(f"term {member.position.term}, index {member.position.entry}")
     if member.cluster:
-        details.append(f"cluster {member.cluster}, written {member.written}")
+        details.append(f"cluster {member.cluster}")
+    if member.revision:
+        details.append(f"written {member.written or 'at an unknown time'}")
     if member.damage:
         details.append(f"{'only the database is usable' if member.revision else 'damaged'}: {member.damage}")
     if member.problem:

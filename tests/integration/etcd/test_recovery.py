@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import hashlib
+import json
 import os
 import signal
 import subprocess
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -16,6 +18,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _data_copy
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot, _snapshot_origin, _survivors
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
+from tests.integration.api.harness import start_cluster
 
 from .harness import NEWER, OLDER, Cluster, Host, Writer, binaries, wait_until
 from .test_snapshot import restore, snapshot
@@ -214,6 +217,50 @@ def test_member_is_newer_than_a_snapshot_only_after_a_write(cluster: Cluster, tm
     cluster.etcdctl("put", "b", "x")
     assert "is on m1" in compare()[0]
     assert keys(host) == {"a", "b"}
+
+
+def test_member_that_was_off_has_the_time_of_its_data(cluster: Cluster, tmp_path: Path) -> None:
+    """It was taken out of the cluster meanwhile, so a later backup does not list it. Then only this member starts."""
+    *others, stale = cluster.bootstrap("m1", "m2", "m3")
+    pki = cluster.authority.folder
+    flags = [
+        f"--etcd-servers-overrides=coordination.k8s.io/leases#{others[0].client_url}",
+        f"--etcd-cafile={pki}/ca.crt",
+        f"--etcd-certfile={pki}/operator.crt",
+        f"--etcd-keyfile={pki}/operator.key",
+    ]
+    lease = "/registry/leases/kube-system/kube-controller-manager"
+
+    def format_now() -> str:
+        return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
+
+    def count_renewals(host: Host) -> int:
+        answer = json.loads(cluster.etcdctl("get", lease, "--write-out=json", host=host))
+        return int(answer["kvs"][0]["version"]) if answer.get("kvs") else 0
+
+    started = format_now()
+    (tmp_path / "api").mkdir()
+    with start_cluster(tmp_path / "api", api_flags=flags, controller_flags=["--leader-elect=true"]):
+        wait_until(lambda: count_renewals(stale) > 0, "the controller manager leads")
+        stale.stop()
+        stopped = format_now()
+        renewals = count_renewals(others[0])
+        wait_until(lambda: count_renewals(others[0]) > renewals + 1, "the others take writes")
+    cluster.etcdctl("member", "remove", read(cluster, stale).member)
+    path = tmp_path / "backup.db"
+    cluster.etcdctl("snapshot", "save", str(path))
+    origin = _snapshot_origin.read_origin(path)
+    backup = _recovery_plan.Backup("latest", format_now(), _snapshot_origin.read_revision(path), origin.members)
+    cluster.stop()
+    elections = stale.log.count("starting a new election")
+    stale.start()
+    wait_until(lambda: stale.log.count("starting a new election") > elections, "the member has started")
+
+    member = read(cluster, stale)
+    assert started <= member.written <= stopped
+    assert member.member not in backup.members
+    with pytest.raises(_recovery_plan.RecoveryError, match="restore_snapshot=latest"):
+        _recovery_plan.check_backups(member, [backup])
 
 
 def test_only_members_of_the_replaced_cluster_are_fenced(cluster: Cluster, tmp_path: Path) -> None:

@@ -233,3 +233,8 @@ def test_long_passes_print_their_progress(node, monkeypatch):
     node.restore()
     percentages = [call.args[0].rpartition(": ")[2] for call in node.display.display.call_args_list]
     assert percentages == ["50 %", "100 %", "50 %", "100 %"]
+
+
+def test_snapshot_has_the_time_of_its_data_and_not_that_of_its_file(node):
+    node.back_up({INTACT: node.secret, "/registry/leases/kube-system/kube-scheduler": snapshots.lease(1_700_000_000)})
+    assert node.run(restore_source)["modified"] == "2023-11-14T22:13:20Z"

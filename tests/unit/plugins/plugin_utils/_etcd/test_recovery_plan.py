@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot, _survivors
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
+from tests import snapshots
 
 OLD, NEW = "a" * 16, "b" * 16
 
@@ -85,7 +86,7 @@ def test_known_loss_names_the_member_that_was_ahead():
     ],
 )
 def test_newer_backup_is_not_passed_over(saved, revision, saved_member, is_newer):
-    [member] = members({"member": "a", "written": 1_800_000_000})
+    member = _recovery_plan.MemberData("m1", member="a", revision=40, written="20270115T080000Z")
     refusal = pytest.raises(_recovery_plan.RecoveryError, match="restore_snapshot=latest")
     with refusal if is_newer else contextlib.nullcontext():
         _recovery_plan.check_backups(member, [_recovery_plan.Backup("latest", saved, revision, [saved_member])])
@@ -98,3 +99,33 @@ def test_member_with_the_alarm_corrupt_is_not_usable(tmp_path, corrupt, revision
     _snapshot.write(tmp_path / "db", buckets.items())
     member = _recovery_plan.MemberData("m1", member="a")
     assert _survivors.add_revision(member, tmp_path / "db").revision == revision
+
+
+SCHEDULER = "/registry/leases/kube-system/kube-scheduler"
+API_SERVER = "/registry/leases/kube-system/apiserver-abc"
+EARLY, LATE = snapshots.lease(1_700_000_000), snapshots.lease(1_800_000_000)
+
+
+@pytest.mark.parametrize(
+    ("writes", "written"),
+    [
+        pytest.param([(SCHEDULER, EARLY), (API_SERVER, LATE)], "20270115T080000Z", id="last renewal"),
+        pytest.param([(API_SERVER, LATE), (SCHEDULER, EARLY)], "20231114T221320Z", id="a clock was ahead"),
+        pytest.param([(SCHEDULER, LATE), (API_SERVER, None)], "20270115T080000Z", id="deleted lease"),
+        pytest.param(
+            [(SCHEDULER, EARLY), ("/registry/leases/kube-node-lease/w1", LATE)], "20231114T221320Z", id="worker"
+        ),
+        pytest.param([(SCHEDULER, b"k8s:enc:aesgcm:v1:own:abc")], "at an unknown time", id="encrypted"),
+        pytest.param([(SCHEDULER, snapshots.lease(2**63))], "at an unknown time", id="no time"),
+        pytest.param([("/registry/health", b"")], "at an unknown time", id="no lease"),
+    ],
+)
+def test_time_is_that_of_the_data(tmp_path, writes, written):
+    member = _survivors.add_revision(_recovery_plan.MemberData("m1"), snapshots.write(tmp_path / "db", writes))
+    assert _recovery_plan.describe_member(member).endswith(f"written {written}")
+
+
+def test_any_backup_may_be_newer_than_data_without_a_time():
+    member = _recovery_plan.MemberData("m1", member="a", revision=40)
+    with pytest.raises(_recovery_plan.RecoveryError, match="restore_snapshot=latest"):
+        _recovery_plan.check_backups(member, [_recovery_plan.Backup("latest", "20200101T000000Z", 41, ["b"])])
