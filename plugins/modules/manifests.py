@@ -88,7 +88,7 @@ options:
     type: str
   reducible:
     description:
-      - Names of CustomResourceDefinitions that may lose a version or a field. For all others, the module refuses such a change.
+      - Names of CustomResourceDefinitions whose objects may lose a stored version or a field. For all others, the module refuses such a change.
       - The playbooks of the collection pass C(addons_remove).
     type: list
     elements: str
@@ -325,6 +325,10 @@ class Manifests:
             steps.append(_manifests_plan.plan_absent(name, live=live))
         return steps
 
+    def check_definitions(self, steps: list[_manifests_plan.ObjectStep], *, reducible: list[str]) -> list[str]:
+        """Refuse the losses of CustomResourceDefinitions that nobody has confirmed, or return warnings."""
+        return _crd_changes.check_steps(steps, live=self._live, reducible=reducible)
+
     def apply(self, steps: list[_manifests_plan.ObjectStep]) -> None:
         """Carry out a plan."""
         self._jobs.delete_markers(steps)
@@ -555,8 +559,8 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
     client.wait_ready(0 if check_mode else START_SECONDS)
     after_changes = check_mode and parameters["after_changes"]
     steps = manifests.plan_present(after_changes=after_changes) if present else manifests.plan_absent()
-    _crd_changes.refuse_losses(steps, reducible=parameters["reducible"])
-    warnings = _check_pod_security(client, steps, parameters)
+    warnings = manifests.check_definitions(steps, reducible=parameters["reducible"])
+    warnings += _check_pod_security(client, steps, parameters)
     pending = _manifests_plan.PendingObjects()
     seconds, is_last_call = _client.read_wait_part(parameters)
     if not check_mode:

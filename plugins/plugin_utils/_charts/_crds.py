@@ -15,7 +15,7 @@ from collections.abc import Collection, Iterable, Sequence
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes, _manifests_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import HELM_MANAGER, ReleaseClient
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import KubernetesObject
 
 
@@ -57,7 +57,7 @@ class DefinitionPlan:
             (verb, manifest)
             for verb, manifest in self.to_apply
             if manifest["metadata"]["name"] in reducible
-            or _crd_changes.find_losses(manifest, cluster.read(manifest) or {})
+            or _crd_changes.find_missing(manifest, cluster.read(manifest) or {})
         ]
 
 
@@ -84,7 +84,7 @@ def plan_definitions(
     plan.is_skippable = bool(plan.refused)
     for manifest in templates:
         if cluster and manifest["kind"] == _crd_changes.KIND and (live := cluster.read(manifest)):
-            _note_losses(plan, manifest, _crd_changes.find_losses(live, manifest), reducible=reducible)
+            _note_losses(plan, manifest, live, reducible=reducible)
     return plan
 
 
@@ -98,29 +98,44 @@ def _plan_update(
 ) -> None:
     name = manifest["metadata"]["name"]
     subject = _objects.describe(manifest)
-    losses = _crd_changes.find_losses(live, manifest)
-    is_older = losses and not _crd_changes.find_losses(manifest, live)
+    missing = _crd_changes.find_missing(live, manifest)
+    is_older = missing and not _crd_changes.find_missing(manifest, live)
     if cluster.belongs_to_other_release(live):
         plan.warnings.append(f"Its {subject} is skipped, because another release has it")
     elif is_older and name not in reducible:
         plan.warnings.append(
-            f"Its {subject} is skipped, because it lacks {_crd_changes.format_losses(losses)}. "
+            f"Its {subject} is skipped, because it lacks {_crd_changes.format_losses(missing)}. "
             f"If the chart has dropped that on purpose, make a backup, and run again with -e addons_remove={name}"
         )
     else:
-        _note_losses(plan, manifest, losses, reducible=reducible)
+        _note_losses(plan, manifest, live, reducible=reducible)
         if name not in plan.refused:
             plan.to_apply.append(("update", manifest))
 
 
 def _note_losses(
-    plan: DefinitionPlan, manifest: KubernetesObject, losses: list[str], *, reducible: Collection[str]
+    plan: DefinitionPlan, manifest: KubernetesObject, live: KubernetesObject, *, reducible: Collection[str]
 ) -> None:
     name = manifest["metadata"]["name"]
+    losses = _crd_changes.find_losses(live, _add_foreign_conversion(manifest, live))
     if losses and name in reducible:
         plan.warnings.append(f"{_objects.describe(manifest)} loses {_crd_changes.format_losses(losses)}")
     elif losses:
         plan.refused[name] = losses
+    elif warning := _crd_changes.describe_dropped_versions(live, manifest):
+        plan.warnings.append(f"{_objects.describe(manifest)} {warning}")
+
+
+def _add_foreign_conversion(manifest: KubernetesObject, live: KubernetesObject) -> KubernetesObject:
+    """Some operators add the conversion webhook to their definitions themselves. Helm leaves it there."""
+    spec = manifest.get("spec")
+    if not isinstance(spec, dict) or "conversion" in spec:
+        return manifest
+    for entry in live["metadata"].get("managedFields", []):
+        fields = entry.get("fieldsV1", {}).get("f:spec", {}).get("f:conversion", {})
+        if entry.get("manager") != HELM_MANAGER and "f:strategy" in fields:
+            return {**manifest, "spec": {**spec, "conversion": live["spec"]["conversion"]}}
+    return manifest
 
 
 def keep_newer(
@@ -131,7 +146,7 @@ def keep_newer(
     objects = []
     for manifest in former:
         live = cluster.read(manifest) if manifest["kind"] == _crd_changes.KIND else None
-        if live and _crd_changes.find_losses(live, manifest):
+        if live and _crd_changes.find_missing(live, manifest):
             objects.append(newer.get(_objects.build_key(manifest, "")) or _manifests_plan.strip_server_fields(live))
         else:
             objects.append(manifest)
