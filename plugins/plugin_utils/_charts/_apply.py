@@ -13,7 +13,13 @@ import dataclasses
 from collections.abc import Callable, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _crds, _helm, _history, _objects
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import (
+    _crd_rollback,
+    _crds,
+    _helm,
+    _history,
+    _objects,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import ReleaseHistory, Revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
@@ -83,7 +89,7 @@ class ReleaseOperator:
             arguments += self._build_apply_flags(history.last)
         failure = self._run_helm(arguments, cluster, [*rendering.hooks, *rendering.objects], stdin=wanted.stdin)
         if failure:
-            outcome = self._roll_back(history)
+            outcome = self._roll_back(history, definitions)
             remedy = "Remove the cause, and run again."
             if "deadline exceeded" in failure:
                 remedy += f" If it only needs more than {self.timeout:g} s, raise timeout in its entry."
@@ -137,7 +143,7 @@ class ReleaseOperator:
             if not _objects.is_kept(live) and _objects.build_key(manifest, self.chart.namespace) not in known:
                 cluster.delete(live)
 
-    def _roll_back(self, before: ReleaseHistory) -> str:
+    def _roll_back(self, before: ReleaseHistory, definitions: _crds.DefinitionPlan) -> str:
         """Roll a failed upgrade back, and return a sentence about the outcome.
 
         Helm's own rollback would delete the volumes that the failed revision has added.
@@ -153,7 +159,11 @@ class ReleaseOperator:
             if not self.chart.rollback:
                 return "It was not rolled back, because its entry has rollback: false."
             _prepare_revision(cluster, history)
+            directory = _crd_rollback.plan_directory(
+                definitions.replaced, cluster=cluster, has_failed_before=before.number != target.number
+            )
             _keep_definitions(cluster, history, target=target.number)
+            cluster.apply_definitions(directory)
         except (ChartError, KubernetesError) as error:
             return f"It was not rolled back: {self.mask.redact_error(str(error))}."
         self.progress(f"the upgrade failed, roll back to revision {target.number}")
@@ -218,7 +228,7 @@ def _keep_definitions(cluster: ReleaseClient, history: ReleaseHistory, *, target
     for revision in history.revisions:
         if revision.number != target:
             continue
-        objects = _crds.keep_newer(revision.objects, history.revisions[-1].objects, cluster=cluster)
+        objects = _crd_rollback.plan_templates(revision.objects, history.revisions[-1].objects, cluster=cluster)
         if objects != revision.objects:
             patch = revision.build_patch(
                 revision.status, revision.description, manifest=_objects.format_manifest(objects)

@@ -68,6 +68,17 @@ class ReleaseClient:
         path = self._find_path(manifest)
         return self.client.get(path) if path else None
 
+    def count_objects(self, definition: KubernetesObject, *, version: str) -> int | None:
+        """Count the objects of a CustomResourceDefinition. Return None if its webhook fails to convert one."""
+        spec = definition["spec"]
+        path = _client.ApiPath("apis", spec["group"], version, spec["names"]["plural"])
+        try:
+            return sum(len(page["items"]) for page in _client.list_pages(self.client, path, size=500))
+        except _client.KubernetesError as error:
+            if "conversion webhook" in str(error):
+                return None
+            raise
+
     def find_missing(self, manifests: Iterable[KubernetesObject]) -> list[KubernetesObject]:
         """Return the objects that should exist, but do not."""
         return [

@@ -10,9 +10,9 @@ them itself.
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes, _manifests_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import HELM_MANAGER, ReleaseClient
@@ -28,12 +28,14 @@ class DefinitionPlan:
         warnings: what stays as it is, or is reduced with a confirmation.
         refused: the losses that nobody has confirmed, by definition.
         is_skippable: whether any of these is in the directory crds.
+        replaced: each definition of that directory that may be updated, as the cluster has it and as the chart has it.
     """
 
     to_apply: list[tuple[str, KubernetesObject]] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
     refused: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     is_skippable: bool = False
+    replaced: list[tuple[KubernetesObject, KubernetesObject]] = dataclasses.field(default_factory=list)
 
     def describe(self) -> list[str]:
         """Return a line for each object that is applied. The cluster and addons_remove decide which these are."""
@@ -111,6 +113,7 @@ def _plan_update(
         _note_losses(plan, manifest, live, reducible=reducible)
         if name not in plan.refused:
             plan.to_apply.append(("update", manifest))
+            plan.replaced.append((live, manifest))
 
 
 def _note_losses(
@@ -136,18 +139,3 @@ def _add_foreign_conversion(manifest: KubernetesObject, live: KubernetesObject) 
         if entry.get("manager") != HELM_MANAGER and "f:strategy" in fields:
             return {**manifest, "spec": {**spec, "conversion": live["spec"]["conversion"]}}
     return manifest
-
-
-def keep_newer(
-    former: Sequence[KubernetesObject], failed: Sequence[KubernetesObject], *, cluster: ReleaseClient
-) -> list[KubernetesObject]:
-    """Return the objects for a rollback in which no definition loses what the failed revision has added."""
-    newer = _objects.index_by_key(failed, "")
-    objects = []
-    for manifest in former:
-        live = cluster.read(manifest) if manifest["kind"] == _crd_changes.KIND else None
-        if live and _crd_changes.find_missing(live, manifest):
-            objects.append(newer.get(_objects.build_key(manifest, "")) or _manifests_plan.strip_server_fields(live))
-        else:
-            objects.append(manifest)
-    return objects
