@@ -9,7 +9,7 @@ import base64
 import functools
 import json
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -103,8 +103,11 @@ class ActionModule(_host_action.HostAction):
         arguments: Mapping[str, Any],
         task_vars: dict[str, Any],
     ) -> tuple[list[Manifest], list[str]]:
-        progress = _progress.Progress(self._display.display, "Reading the snapshot")
-        values = [value for value in _snapshot.read_values(snapshot, progress=progress) if selection.may_need(value)]
+        def read_values() -> Iterator[_snapshot.StoredValue]:
+            progress = _progress.Progress(self._display.display, "Reading the snapshot")
+            return _snapshot.read_values(snapshot, progress=progress)
+
+        values, catalog = selection.select_values(read_values)
         selection.require_namespace(values)
         search = backups.find_keys(_snapshot.list_required_keys(values), snapshot=snapshot)
         decode = functools.partial(self._decode, arguments=arguments, task_vars=task_vars)
@@ -117,7 +120,7 @@ class ActionModule(_host_action.HostAction):
                 lines.append("Put a key archive (*.pki.vault) from that time or later beside the snapshot.")
             lines.append("To restore the others, add -e restore_objects_skip_unreadable=true")
             raise RestoreError("\n".join(lines))
-        manifests, notes = selection.export(objects)
+        manifests, notes = selection.export(objects, catalog)
         return manifests, unreadable + notes
 
     def _decode(

@@ -17,6 +17,9 @@ MANAGER = "quorate-restore"
 It is replaced by the original ones in the last step. So an object that has it is one that a run has not finished.
 """
 
+POSTGRES_CLUSTER = "Cluster.postgresql.cnpg.io"
+"""The operator CloudNativePG takes the PVCs of a new one over only if they have no owner, and replaces its Services."""
+
 _PLURALS = {
     "controllers": "replicationcontrollers",
     "ingress": "ingresses",

@@ -13,6 +13,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
     MANAGER,
+    POSTGRES_CLUSTER,
     Manifest,
     describe,
     get_key,
@@ -92,6 +93,9 @@ class Planner:
         self._drop_replaced_releases()
         for manifest in sort_for_creation(self._manifests):
             self._plan_object(manifest)
+        for manifest in [*self._plan.create, *self._plan.finish]:
+            if get_type(manifest) == "PersistentVolumeClaim":
+                self._drop_adopting_owners(manifest)
         return self._plan
 
     def _find_problems(self) -> Iterator[str]:
@@ -99,7 +103,8 @@ class Planner:
             if key in self._state.unserved:
                 yield (
                     f"{describe(manifest)}: the cluster does not serve this kind in {manifest['apiVersion']}. "
-                    "Install or restore its CustomResourceDefinition first, or edit or delete the manifest."
+                    "Edit or delete the manifest, install its CustomResourceDefinition, or first restore that with "
+                    f"-e restore_objects_names=crd/{get_type(manifest)}"
                 )
         for live in self._live.values():
             if live["metadata"].get("deletionTimestamp"):
@@ -128,8 +133,7 @@ class Planner:
             self._manifests.pop(key, None)
             self._plan.lost_volumes.append(name)
             del claim["spec"]["volumeName"]
-            outcome = "has NO VOLUME" if live_claim else "gets an EMPTY VOLUME"
-            self._plan.notes.append(f"{describe(claim)} {outcome}, because {name} was deleted and not retained.")
+            self._plan.notes.append(_describe_lost_volume(claim, name, exists=bool(live_claim)))
 
     def _plan_binding(self, volume: Manifest, claim: Manifest) -> None:
         holder = volume["spec"].get("claimRef")
@@ -212,6 +216,13 @@ class Planner:
                 port = holder.pop(field)
                 self._plan.notes.append(f"{describe(service)} gets a new node port, because {port} is taken.")
 
+    def _drop_adopting_owners(self, claim: Manifest) -> None:
+        """Leave it to the operator of a restored owner to take a PVC over. One that has kept running would not."""
+        for owner in list(list_owners(claim)):
+            live = self._live.get(get_owner_key(owner))
+            if get_type(owner) == POSTGRES_CLUSTER and (live is None or is_unfinished(live)):
+                claim["metadata"]["ownerReferences"].remove(owner)
+
     def _note_missing_owners(self, manifest: Manifest) -> None:
         for owner in list_owners(manifest):
             key = get_owner_key(owner)
@@ -219,6 +230,20 @@ class Planner:
                 self._plan.notes.append(
                     f"{describe(manifest)} returns without its owner {owner['kind'].lower()}/{owner['name']}."
                 )
+
+
+def _describe_lost_volume(claim: Manifest, volume: str, *, exists: bool) -> str:
+    cause = f"because {volume} was deleted and not retained"
+    source = claim["spec"].get("dataSourceRef") or claim["spec"].get("dataSource")
+    if exists:
+        return f"{describe(claim)} has NO VOLUME, {cause}."
+    if not source:
+        return f"{describe(claim)} gets an EMPTY VOLUME, {cause}."
+    return (
+        f"{describe(claim)} gets a NEW VOLUME WITHOUT ITS FORMER DATA, {cause}. "
+        f"It is filled from {str(source.get('kind')).lower()}/{source.get('name')}, and stays Pending without that. "
+        "For an empty volume, remove dataSource and dataSourceRef from its manifest."
+    )
 
 
 def _is_retained(volume: Manifest) -> bool:

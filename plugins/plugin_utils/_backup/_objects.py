@@ -23,6 +23,12 @@ _OTHER_FORMS = (b"{", b"apiVersion:", b"\xd9\xd9\xf7")
 # The number of the protobuf field of the envelope that holds the object.
 _OBJECT_FIELD = 2
 
+# The metadata of an object, its fields uid and ownerReferences, and the field uid of such a reference.
+_METADATA_FIELD = 1
+_UID_FIELD = 5
+_OWNERS_FIELD = 13
+_OWNER_UID_FIELD = 4
+
 # Fields of a Secret. A ConfigMap has its data in the same field.
 _DATA_FIELD = 2
 _TYPE_FIELD = 3
@@ -103,6 +109,20 @@ def parse_renew_time(lease: bytes) -> int | None:
     except _protobuf.ProtobufError:
         return None
     return seconds if isinstance(seconds, int) and seconds < _YEAR_10000 else None
+
+
+def parse_ownership(stored: bytes) -> tuple[str, list[str]]:
+    """Return the UID of an object, and those of its owners. They are empty if the value cannot be read."""
+    if not stored.startswith(PREFIX):
+        return "", []
+    try:
+        message = _protobuf.read_field(stored.removeprefix(PREFIX), _OBJECT_FIELD)
+        metadata = _protobuf.read_field(message, _METADATA_FIELD)
+        references = _protobuf.read_repeated_field(metadata, _OWNERS_FIELD)
+        owners = [_protobuf.read_field(reference, _OWNER_UID_FIELD).decode() for reference in references]
+        return _protobuf.read_field(metadata, _UID_FIELD).decode(), owners
+    except (_protobuf.ProtobufError, ValueError):
+        return "", []
 
 
 def remove_data_entry(stored: bytes, name: str) -> bytes:

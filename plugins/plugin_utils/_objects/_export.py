@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
+    POSTGRES_CLUSTER,
     Manifest,
     describe,
     get_key,
@@ -24,7 +25,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 
 _KEPT_METADATA = ("name", "namespace", "labels", "annotations", "finalizers", "ownerReferences", "managedFields")
 _RECREATED_BY_OWNER = ("Pod", "ControllerRevision.apps", "EndpointSlice.discovery.k8s.io")
-_RECREATING_OWNERS = {"ReplicaSet.apps": "Deployment.apps", "Job.batch": "CronJob.batch"}
+_RECREATING_OWNERS = {"ReplicaSet.apps": "Deployment.apps", "Job.batch": "CronJob.batch", "Service": POSTGRES_CLUSTER}
+_VOLUME_SNAPSHOT = "VolumeSnapshot.snapshot.storage.k8s.io"
+_GROUP_SNAPSHOT = "VolumeGroupSnapshot.groupsnapshot.storage.k8s.io"
+_UNFINISHED_ROLLOUT = "had an unfinished rollout. It is not held back any more: ALL PODS GET THE NEWEST TEMPLATE"
 _JOB_LABELS = ("controller-uid", "batch.kubernetes.io/controller-uid")
 
 
@@ -53,7 +57,18 @@ def find_reason_to_omit(saved: Manifest) -> str:
         return "it would run a second time"
     if kind == "Secret" and _lets_nodes_join(saved):
         return "it lets nodes join, and may have been revoked"
+    if kind in (_VOLUME_SNAPSHOT, _GROUP_SNAPSHOT):
+        return _explain_new_snapshot(saved)
     return ""
+
+
+def _explain_new_snapshot(snapshot: Manifest) -> str:
+    """One whose source is a content is not taken, but only bound."""
+    if not {"persistentVolumeClaimName", "selector"}.intersection(snapshot.get("spec", {}).get("source", {})):
+        return ""
+    reason = "it would be taken anew, without its former data"
+    content = snapshot.get("status", {}).get("boundVolumeSnapshotContentName")
+    return f"{reason}. That is in volumesnapshotcontent/{content}, if this was retained" if content else reason
 
 
 def _has_finished(job: Manifest) -> bool:
@@ -145,16 +160,51 @@ def _note_address(service: Manifest) -> str | None:
     return f"had the external address {addresses}, and may get another one." if addresses else None
 
 
-def _note_pause(deployment: Manifest) -> str | None:
-    return "is paused, and gets no pods until you resume it." if deployment["spec"].get("paused") else None
+def _note_deployment(deployment: Manifest) -> str | None:
+    status = deployment.get("status", {})
+    notes = []
+    if deployment["spec"].get("paused"):
+        notes.append("is paused, and gets no pods until you resume it.")
+    if status.get("updatedReplicas", 0) < status.get("replicas", 0):
+        notes.append(f"{_UNFINISHED_ROLLOUT}.")
+    return " It ".join(notes)
+
+
+def _note_daemon_set(daemon_set: Manifest) -> str | None:
+    status = daemon_set.get("status", {})
+    is_unfinished = status.get("updatedNumberScheduled", 0) < status.get("currentNumberScheduled", 0)
+    return f"{_UNFINISHED_ROLLOUT}." if is_unfinished else None
+
+
+def _note_stateful_set(stateful_set: Manifest) -> str | None:
+    """Only its status says which revision the pods below a partition get, and a new object has none."""
+    status = stateful_set.get("status", {})
+    current = status.get("currentRevision")
+    has_two_revisions = current != status.get("updateRevision")
+    partition = stateful_set["spec"].get("updateStrategy", {}).get("rollingUpdate", {}).get("partition")
+    has_old_pods = status.get("updatedReplicas", 0) < status.get("replicas", 0)
+    if not (has_old_pods or (partition and has_two_revisions)):
+        return None
+    note = f"{_UNFINISHED_ROLLOUT}, on their old data."
+    return f"{note} The former template is in controllerrevision/{current}." if has_two_revisions else note
+
+
+def _note_volume_snapshot(snapshot: Manifest) -> str:
+    content = snapshot.get("spec", {}).get("source", {}).get("volumeSnapshotContentName")
+    if content:
+        return f"is not ready until volumesnapshotcontent/{content} exists without the former UID in its reference."
+    return "is TAKEN ANEW, so it does not have its former data."
 
 
 _ADAPTERS: Mapping[str, Callable[[Manifest], str | None]] = {
-    "Deployment.apps": _note_pause,
+    "DaemonSet.apps": _note_daemon_set,
+    "Deployment.apps": _note_deployment,
     "Job.batch": _adapt_job,
     "PersistentVolume": _adapt_volume,
     "PersistentVolumeClaim": _adapt_claim,
     "Pod": _adapt_pod,
     "Secret": _adapt_secret,
     "Service": _note_address,
+    "StatefulSet.apps": _note_stateful_set,
+    _VOLUME_SNAPSHOT: _note_volume_snapshot,
 }

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
     Manifest,
@@ -21,8 +21,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _export
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects._catalog import Catalog
 
 MAX_SUGGESTIONS = 10
+_DEFINITION = "CustomResourceDefinition.apiextensions.k8s.io"
 _WORKLOADS = (
     "CronJob.batch",
     "DaemonSet.apps",
@@ -37,7 +39,7 @@ _SHORT_NAMES = {
     "CertificateSigningRequest.certificates.k8s.io": "csr",
     "ConfigMap": "cm",
     "CronJob.batch": "cj",
-    "CustomResourceDefinition.apiextensions.k8s.io": "crd crds",
+    _DEFINITION: "crd crds",
     "DaemonSet.apps": "ds",
     "Deployment.apps": "deploy",
     "Endpoints": "ep",
@@ -76,6 +78,18 @@ class Selection:
     namespace: str
     names: Sequence[str]
 
+    def select_values(
+        self, read_values: Callable[[], Iterable[_snapshot.StoredValue]]
+    ) -> tuple[list[_snapshot.StoredValue], Catalog]:
+        """Return the values to decode. The catalog is empty unless a cluster-scoped object may be named."""
+        values = [value for value in read_values() if self.may_need(value)]
+        selected = {stored for value in values if (stored := StoredName.parse(value.path))}
+        owners = [stored for stored in selected if not stored.namespace and self._may_be_named(stored)]
+        catalog = Catalog.read(read_values() if owners else ())
+        dependents = catalog.find_dependents(owners) - selected
+        values += [value for stored, value in catalog.cluster_scoped.items() if stored in dependents]
+        return values, catalog
+
     def may_need(self, value: _snapshot.StoredValue) -> bool:
         """Whether a value has to be decoded. Only then are its kind, its owners and its claim known."""
         stored = StoredName.parse(value.path)
@@ -83,7 +97,7 @@ class Selection:
             return False
         if stored.namespace:
             return stored.namespace == self.namespace
-        if self._is_namespace(stored) or any(name.partition("/")[2] == stored.name for name in self.names):
+        if self._is_namespace(stored) or self._may_be_named(stored):
             return True
         if self.namespace and stored.resource == "persistentvolumes":
             return self.namespace.encode() in value.content or _encryption.parse_prefix(value.content) is not None
@@ -93,7 +107,7 @@ class Selection:
         if self.namespace and all(value.path != f"/registry/namespaces/{self.namespace}" for value in values):
             raise NotInSnapshotError(f"It has no namespace {self.namespace}.")
 
-    def export(self, objects: Mapping[StoredName, Manifest]) -> tuple[list[Manifest], list[str]]:
+    def export(self, objects: Mapping[StoredName, Manifest], catalog: Catalog) -> tuple[list[Manifest], list[str]]:
         """Return the manifests to restore, and notes on what differs from the snapshot."""
         named = [self._find_named(name, objects) for name in self.names]
         namespaces = [saved for stored, saved in objects.items() if self._is_namespace(stored)]
@@ -105,7 +119,7 @@ class Selection:
         chosen = {get_key(saved): saved for saved in (*namespaces, *named)}
         notes = []
         if named:
-            contents = _find_related(named, contents)
+            contents = _find_related(named, list(objects.values()))
         for saved in contents:
             if _export.is_recreated(saved, by_key):
                 continue
@@ -125,7 +139,38 @@ class Selection:
             manifest, changes = _export.build_manifest(saved, is_custom=key in custom_keys)
             manifests.append(manifest)
             notes += changes
+        restored = {stored: saved for stored, saved in objects.items() if get_key(saved) in chosen}
+        notes += self._note_other_namespaces(restored, named=named, catalog=catalog)
         return manifests, notes
+
+    def _note_other_namespaces(
+        self, restored: Mapping[StoredName, Manifest], *, named: Sequence[Manifest], catalog: Catalog
+    ) -> Iterator[str]:
+        """Say what was deleted with cluster-scoped objects, and does not return with them."""
+        for stored, saved in restored.items():
+            if stored.namespace or self._is_namespace(stored):
+                continue
+            yield from _note_contents(stored, saved, catalog=catalog, restored=restored)
+            if saved in named:
+                yield from self._note_dependents(stored, saved, catalog=catalog)
+
+    def _note_dependents(self, stored: StoredName, saved: Manifest, *, catalog: Catalog) -> Iterator[str]:
+        """A run restores objects of one namespace only."""
+        namespaces = {dependent.namespace for dependent in catalog.find_dependents([stored])} - {"", self.namespace}
+        remedy = "Run again with -e restore_objects_namespace=NAME for each namespace."
+        if namespaces:
+            yield f"This run LEAVES OUT what {describe(saved)} owned in {', '.join(sorted(namespaces))}. {remedy}"
+        if stored.is_custom:
+            yield f"Secrets that {describe(saved)} owned return only with their namespace. This run cannot list them."
+
+    def _may_be_named(self, stored: StoredName) -> bool:
+        names = [text.partition("/")[2] for text in self.names]
+        if stored.plural == "customresourcedefinitions":
+            # It can be named by its kind, as KIND.GROUP.
+            group = stored.name.partition(".")[2]
+            if any(name[:1].isupper() and name.partition(".")[2] == group for name in names):
+                return True
+        return stored.name in names
 
     def _is_namespace(self, stored: StoredName) -> bool:
         return (stored.resource, stored.name) == ("namespaces", self.namespace)
@@ -134,7 +179,7 @@ class Selection:
         kind, _slash, name = text.partition("/")
         kind = kind.lower()
         of_kind = [saved for stored, saved in objects.items() if kind in _list_spellings(stored, saved)]
-        matches = [saved for saved in of_kind if saved["metadata"]["name"] == name]
+        matches = [saved for saved in of_kind if name in _list_names(saved)]
         # As in kubectl, service/web means the core group even if a custom resource has this kind too.
         matches = [saved for saved in matches if saved["apiVersion"] == "v1"] or matches
         if len(matches) > 1:
@@ -155,6 +200,32 @@ class Selection:
         if similar:
             problem += f" It has {_format_names(similar)}."
         raise NotInSnapshotError(problem)
+
+
+def _note_contents(
+    stored: StoredName, saved: Manifest, *, catalog: Catalog, restored: Collection[StoredName]
+) -> Iterator[str]:
+    """A namespace and a CustomResourceDefinition are deleted with objects that they do not own."""
+    if get_type(saved) == "Namespace":
+        yield f"{describe(saved)} returns EMPTY. Restore its objects with -e restore_objects_namespace={stored.name}"
+    if get_type(saved) != _DEFINITION:
+        return
+    instances = [instance for instance in catalog.list_instances(stored.name) if instance not in restored]
+    namespaces = sorted({instance.namespace for instance in instances if instance.namespace})
+    subject = f"This run LEAVES OUT the objects of {describe(saved)}."
+    if namespaces:
+        yield f"{subject} Restore them afterwards, with each of their namespaces: {', '.join(namespaces)}."
+    elif instances:
+        names = sorted(f"{instance.resource}/{instance.name}" for instance in instances)
+        yield f"{subject} Restore them afterwards, with -e restore_objects_names={','.join(names)}"
+
+
+def _list_names(saved: Manifest) -> list[str]:
+    """Who has only an object of a CustomResourceDefinition knows its kind, but not the plural in its name."""
+    names = [saved["metadata"]["name"]]
+    if get_type(saved) == _DEFINITION:
+        names.append(f"{saved['spec']['names']['kind']}.{saved['spec']['group']}")
+    return names
 
 
 def _list_spellings(stored: StoredName, saved: Manifest) -> set[str]:

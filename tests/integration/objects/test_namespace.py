@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import re
 import socket
 import subprocess
 from pathlib import Path
@@ -124,8 +125,10 @@ def test_manifests_are_private_and_git_ignores_them(cluster):
 def test_missing_definition_is_refused_and_can_be_restored(cluster, control):
     spec = cluster.get(DEFINITION)["spec"]
     cluster.kubectl("delete", DEFINITION)
-    assert "database/orders: the cluster does not serve" in control.run(namespace="shop").message
-    control.restore(names=DEFINITION)
+    refusal = control.run(namespace="shop").message
+    assert "database/orders: the cluster does not serve" in refusal
+    run = control.restore(names=re.search(r"restore_objects_names=([\w./]+)", refusal)[1])
+    assert [note.endswith("namespaces: shop.") for note in run.result["notes"]] == [True]
     assert cluster.get(DEFINITION)["spec"] == spec
 
 

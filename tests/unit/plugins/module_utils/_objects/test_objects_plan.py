@@ -59,6 +59,30 @@ def test_deleted_volume_without_its_claim_returns_only_if_it_was_retained(policy
     assert (len(result.create), len(result.notes)) == (count, 1)
 
 
+def test_claim_with_a_source_is_not_said_to_be_empty():
+    cloned = claim()
+    cloned["spec"]["dataSource"] = {"kind": "VolumeSnapshot", "name": "monday"}
+    [note] = plan([cloned], []).notes
+    assert ("volumesnapshot/monday" in note, "EMPTY" in note) == (True, False)
+    assert plan([cloned], [volume()]).create == [cloned]
+
+
+@pytest.mark.parametrize(
+    ("group", "live_owner", "has_owner"),
+    [
+        pytest.param("postgresql.cnpg.io", None, False, id="restored too"),
+        pytest.param("postgresql.cnpg.io", UNFINISHED, False, id="created by a killed run"),
+        pytest.param("postgresql.cnpg.io", {"uid": "a"}, True, id="still running"),
+        pytest.param("example.com", None, True, id="another operator"),
+    ],
+)
+def test_claim_is_left_to_an_operator_that_takes_over_only_orphans(group, live_owner, has_owner):
+    owner = build("Cluster", "db", version=f"{group}/v1", metadata=live_owner)
+    owned = claim(ownerReferences=[{"apiVersion": f"{group}/v1", "kind": "Cluster", "name": "db"}])
+    result = plan([owned, owner], [volume(), owner] if live_owner else [volume()])
+    assert bool(_model.list_owners(result.create[0])) == has_owner
+
+
 def revision(name, content="saved"):
     return build(
         "Secret",

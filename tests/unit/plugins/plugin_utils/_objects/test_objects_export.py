@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
@@ -9,9 +11,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model
     StoredName,
     describe,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _directory, _selection
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _catalog, _directory, _selection
 
 NAMESPACE = "kube-system"
+SNAPSHOTS = "snapshot.storage.k8s.io/v1"
 DELETING = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
 
 
@@ -36,7 +40,7 @@ def export(*objects, names=()):
         stored[
             StoredName(group if "." in group else "", f"{saved['kind'].lower()}s", namespace, saved["metadata"]["name"])
         ] = saved
-    return _selection.Selection(NAMESPACE, names).export(stored)
+    return _selection.Selection(NAMESPACE, names).export(stored, _catalog.Catalog())
 
 
 @pytest.mark.parametrize(
@@ -51,6 +55,9 @@ def export(*objects, names=()):
             False,
         ),
         (build("Lease", version="coordination.k8s.io/v1"), False),
+        (build("Service", metadata=owned_by("postgresql.cnpg.io/v1", "Cluster")), False),
+        (build("VolumeSnapshot", version=SNAPSHOTS, spec={"source": {"persistentVolumeClaimName": "data"}}), True),
+        (build("VolumeGroupSnapshot", version=f"group{SNAPSHOTS}", spec={"source": {"selector": {}}}), True),
     ],
 )
 def test_object_is_left_out_unless_it_is_named(saved, is_noted):
@@ -58,6 +65,81 @@ def test_object_is_left_out_unless_it_is_named(saved, is_noted):
     assert (manifests, bool(notes)) == ([], is_noted)
     [manifest], _notes = export(saved, names=[describe(saved)])
     assert "deletionTimestamp" not in manifest["metadata"]
+
+
+PARTITION = {"updateStrategy": {"rollingUpdate": {"partition": 1}}}
+TWO_REVISIONS = {"currentRevision": "a-1", "updateRevision": "a-2"}
+
+
+@pytest.mark.parametrize(
+    ("kind", "spec", "status", "is_noted"),
+    [
+        pytest.param("StatefulSet", {}, {"replicas": 2, "updatedReplicas": 1}, True, id="stuck"),
+        pytest.param("StatefulSet", PARTITION, TWO_REVISIONS, True, id="held back without pods"),
+        pytest.param("StatefulSet", PARTITION, {"replicas": 2, "updatedReplicas": 2}, False, id="idle partition"),
+        pytest.param("StatefulSet", {}, {**TWO_REVISIONS, "replicas": 2, "updatedReplicas": 2}, False, id="OnDelete"),
+        pytest.param("DaemonSet", {}, {"currentNumberScheduled": 2}, True, id="no daemon is updated"),
+        pytest.param("DaemonSet", {}, {"currentNumberScheduled": 2, "updatedNumberScheduled": 2}, False, id="daemons"),
+        pytest.param("Deployment", {"paused": True}, {"replicas": 3, "updatedReplicas": 1}, True, id="paused"),
+        pytest.param("Deployment", {}, {"replicas": 2, "updatedReplicas": 2}, False, id="deployed"),
+    ],
+)
+def test_unfinished_rollout_is_noted(kind, spec, status, is_noted):
+    _manifests, notes = export(build(kind, version="apps/v1", spec=spec, status=status))
+    assert ["rollout" in note for note in notes] == [True] * is_noted
+
+
+def test_volume_snapshot_of_a_content_returns_with_a_note():
+    saved = build("VolumeSnapshot", version=SNAPSHOTS, spec={"source": {"volumeSnapshotContentName": "old"}})
+    manifests, [note] = export(saved)
+    assert (manifests, "volumesnapshotcontent/old" in note) == ([saved], True)
+
+
+def export_custom(names, *objects):
+    """Each object is its path below /registry, its kind, the UID of its owner, and further fields."""
+    saved = {}
+    for path, kind, owner, fields in objects:
+        stored = StoredName.parse(f"/registry/{path}")
+        metadata = {"name": stored.name, "uid": stored.name}
+        if owner:
+            reference = {"apiVersion": "example.com/v1", "kind": "Tenant", "name": owner, "uid": owner}
+            metadata["ownerReferences"] = [reference]
+        saved[f"/registry/{path}"] = {"apiVersion": f"{stored.group}/v1", "kind": kind, "metadata": metadata, **fields}
+    values = [_snapshot.StoredValue(path, json.dumps(one).encode()) for path, one in saved.items()]
+    selection = _selection.Selection("", names)
+    selected, catalog = selection.select_values(lambda: values)
+    manifests, notes = selection.export({StoredName.parse(one.path): saved[one.path] for one in selected}, catalog)
+    return [describe(manifest) for manifest in manifests], " ".join(notes)
+
+
+TENANTS = [
+    ("example.com/tenants/top", "Tenant", "leaf", {}),
+    ("example.com/tenants/branch", "Tenant", "top", {}),
+    ("example.com/tenants/leaf", "Tenant", "branch", {}),
+    ("example.com/tenants/other", "Tenant", "", {}),
+    ("example.com/carts/shop/one", "Cart", "leaf", {}),
+    ("example.com/carts/mall/two", "Cart", "other", {}),
+    (
+        "apiextensions.k8s.io/customresourcedefinitions/tenants.example.com",
+        "CustomResourceDefinition",
+        "",
+        {"spec": {"group": "example.com", "names": {"kind": "Tenant"}}},
+    ),
+]
+
+
+def test_cluster_scoped_dependents_return_and_the_namespaces_of_others_are_named():
+    restored, notes = export_custom(["tenant/top"], *TENANTS)
+    assert restored == ["tenant/branch", "tenant/leaf", "tenant/top"]
+    assert ("owned in shop." in notes, "mall" in notes) == (True, False)
+
+
+@pytest.mark.parametrize("name", ["tenants.example.com", "Tenant.example.com"])
+def test_definition_names_the_command_for_its_cluster_scoped_objects(name):
+    restored, notes = export_custom([f"crd/{name}"], *TENANTS)
+    assert restored == ["customresourcedefinition/tenants.example.com"]
+    restored, _notes = export_custom(notes.partition("restore_objects_names=")[2].split(","), *TENANTS)
+    assert restored == ["tenant/branch", "tenant/leaf", "tenant/other", "tenant/top"]
 
 
 WITH_CLAIM = {"template": {"spec": {"volumes": [{"emptyDir": {}}, {"persistentVolumeClaim": {"claimName": "files"}}]}}}
