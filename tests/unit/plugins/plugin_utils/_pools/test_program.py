@@ -114,3 +114,10 @@ def test_the_agent_fits_into_the_secret_and_python_3_9_imports_it(agent, definit
     assert sum(len(value) for value in data.values()) <= 2**20
     assert (data["agent.zip"] != archive) == is_compressed
     import_with_python_3_9("agent", data["agent.zip"], tmp_path)
+
+
+def test_agent_does_what_the_released_one_does():
+    assert _program.load("agent").digest.startswith("5cb73214c4114cdd"), (
+        "Code that the agent runs has changed, so every pool gets a new revision and replaces or updates its nodes. "
+        "Avoid that if you can. Otherwise put the new digest here, and tell users in docs/development-versions.md."
+    )
