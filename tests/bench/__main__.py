@@ -1,7 +1,9 @@
 """Benchmark of the playbooks: make bench [INVENTORY=...] [ARGS="--fresh --bare 17"].
 
-It compares a run without changes with `ansible all -m ping`, both with the default settings of Ansible. Options add more measurements:
+It compares a run without changes, and the preview of one flag, with `ansible all -m ping`, both with the default settings of Ansible.
+Options add more measurements:
 
+- --against measures these two runs with an earlier commit too, on the same cluster.
 - --fresh replaces the hosts, and compares the installation of the cluster with that by bare.py.
 - --upgrade measures an upgrade without draining nodes. --from sets the version to start from.
 - --bare and --bare-upgrade compare these with another tool instead. Pass its command, or the seconds that it took.
@@ -13,6 +15,7 @@ from __future__ import annotations
 
 import argparse
 import contextlib
+import itertools
 import json
 import os
 import re
@@ -26,8 +29,14 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from tests.bench.commits import export_commit, read_cpu_seconds
 from tests.cluster.api import connect
 from tests.cluster.availability import UPGRADE_LOAD, run_probes
+
+EVERYDAY_RUNS = {
+    "no changes": [],
+    "preview of a flag": ["--check", "--diff", '--extra-vars={"masters_api_server_flags": {"event-ttl": "2h"}}'],
+}
 
 
 @dataclass(frozen=True)
@@ -40,6 +49,7 @@ class Run:
         modules: number of modules that ran on the busiest host.
         lines: number of lines that it printed.
         restart_seconds: the sum of the times from the stop of a component until it was ready again.
+        cpu_seconds: the CPU time of the control node.
     """
 
     seconds: float
@@ -47,6 +57,7 @@ class Run:
     modules: int
     lines: int = 0
     restart_seconds: float = 0
+    cpu_seconds: float = 0
 
 
 def changed_tasks(output: str) -> int:
@@ -100,22 +111,27 @@ def timed(command: list[str], *, environment: Mapping[str, str] | None = None) -
     return seconds, done.stdout
 
 
-def run_playbook(inventory: Path, name: str = "site", **variables: str) -> Run:
-    """Run a playbook, and measure it."""
+def run_playbook(
+    inventory: Path, name: str = "site", *options: str, collections: Path | None = None, **variables: str
+) -> Run:
+    """Run a playbook, and measure it. `collections` has another version than that of this checkout."""
     with tempfile.NamedTemporaryFile(encoding="utf-8", mode="r", suffix=".jsonl") as counts:
         environment = {
             "ANSIBLE_CALLBACKS_ENABLED": "quorate.kubernetes.count_executions",
             "ANSIBLE_NOCOLOR": "1",
             "QUORATE_EXECUTIONS_PATH": counts.name,
         }
+        if collections:
+            environment["ANSIBLE_COLLECTIONS_PATH"] = str(collections)
         extra_vars = [f"--extra-vars={variable}={value}" for variable, value in variables.items()]
-        seconds, output = timed(
-            ["ansible-playbook", "-i", str(inventory), f"playbooks/{name}.yml", *extra_vars], environment=environment
-        )
+        command = ["ansible-playbook", "-i", str(inventory), f"quorate.kubernetes.{name}", *options, *extra_vars]
+        cpu_before = read_cpu_seconds()
+        seconds, output = timed(command, environment=environment)
+        cpu_seconds = read_cpu_seconds() - cpu_before
         modules = most_modules(Path(counts.name).read_text(encoding="utf-8").splitlines())
         # The callback that counts prints its report last.
         lines = output.partition("\nREMOTE EXECUTIONS")[0].count("\n")
-        return Run(seconds, changed_tasks(output), modules, lines, restart_seconds(output))
+        return Run(seconds, changed_tasks(output), modules, lines, restart_seconds(output), cpu_seconds)
 
 
 def duration(bare: str | None, *, before: Callable[[], object] = lambda: None) -> float | None:
@@ -149,6 +165,31 @@ def best(once: Callable[[], float], *, times: int) -> float:
     return min(once() for _time in range(times))
 
 
+def measure_everyday_runs(
+    inventory: Path, versions: Mapping[str, Path | None], *, times: int, variables: Mapping[str, str]
+) -> dict[str, dict[str, Run]]:
+    """Return the shortest of each run with each version. The versions take turns, so that they meet the same load."""
+    shortest = {}
+    for name, options in EVERYDAY_RUNS.items():
+        runs: dict[str, list[Run]] = {version: [] for version in versions}
+        for _time, version in itertools.product(range(times), versions):
+            runs[version].append(run_playbook(inventory, "site", *options, collections=versions[version], **variables))
+        shortest[name] = {version: min(runs[version], key=lambda run: run.seconds) for version in versions}
+    return shortest
+
+
+def report_everyday_runs(runs: Mapping[str, Mapping[str, Run]], *, ping: float) -> str:
+    lines = []
+    for name, by_version in runs.items():
+        now = by_version["now"]
+        for version, run in by_version.items():
+            line = f"{name + ', ' + version:<30} {run.seconds:6.1f} s  {run.seconds / ping:5.1f} pings  {run.cpu_seconds:5.1f} s of CPU  {run.changed} changed"
+            if run is not now:
+                line += f"  now: {now.seconds / run.seconds:.2f} of its time, {now.cpu_seconds / run.cpu_seconds:.2f} of its CPU"
+            lines.append(line)
+    return "\n".join(lines)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m tests.bench", description=__doc__)
     parser.add_argument("--inventory", type=Path, default=Path("inventories/lab"))
@@ -166,6 +207,7 @@ def main() -> None:
         "--bare-upgrade",
         help="a command that runs the same upgrade with another tool after --bare, or the seconds that it took",
     )
+    parser.add_argument("--against", help="an earlier commit, with which the everyday runs are compared")
     parser.add_argument("--rotate", action="store_true", help="measure a rotation of the CAs")
     parser.add_argument("--config", default="", help="an ansible.cfg to use instead of the defaults")
     parser.add_argument("--probe", action="store_true", help="read and write through each node during the upgrade")
@@ -200,11 +242,13 @@ def measure(options: argparse.Namespace) -> None:
     ping = ["ansible", "all", "-i", str(options.inventory), "-m", "ansible.builtin.ping"]
     timed(ping)  # opens the connections
     shortest = best(lambda: timed(ping)[0], times=options.repeat)
-    unchanged = min(
-        (run_playbook(options.inventory, **target_version) for _time in range(options.repeat)),
-        key=lambda run: run.seconds,
-    )
-    print(report(ping=shortest, comparisons=comparisons, unchanged=unchanged))
+    with tempfile.TemporaryDirectory() as directory:
+        versions: dict[str, Path | None] = {"now": None}
+        if options.against:
+            versions[options.against] = export_commit(options.against, Path(directory))
+        runs = measure_everyday_runs(options.inventory, versions, times=options.repeat, variables=target_version)
+    print(report(ping=shortest, comparisons=comparisons, unchanged=runs["no changes"]["now"]))
+    print(report_everyday_runs(runs, ping=shortest))
 
 
 if __name__ == "__main__":

@@ -9,7 +9,6 @@ from __future__ import annotations
 import argparse
 import json
 import os
-import resource
 import subprocess
 import tempfile
 from collections.abc import Iterator
@@ -17,9 +16,8 @@ from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
 from tests import snapshots
+from tests.bench.commits import COLLECTION, ROOT, export_commit, read_cpu_seconds
 
-ROOT = Path(__file__).resolve().parents[2]
-COLLECTION = "ansible_collections/quorate/kubernetes"
 SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=30, key_type="ecdsa-p256")
 
 # The sizes in one namespace: passwords, certificates and a release of Helm, and as many other objects.
@@ -46,19 +44,6 @@ def write_snapshots_and_rotate(directory: Path, megabytes: int) -> None:
     for stage in _rotation.STAGES:
         rotation.carry_out(["encryption"], stage)
     rotation.end(["encryption"])
-
-
-def export_commit(commit: str, collections: Path) -> Path:
-    (collections / COLLECTION).mkdir(parents=True)
-    archive = subprocess.check_output(["git", "archive", commit, "plugins", "meta", "roles"], cwd=ROOT)
-    subprocess.run(["tar", "-x"], input=archive, cwd=collections / COLLECTION, check=True)
-    subprocess.run(["python", "-m", "compileall", "-q", collections / COLLECTION / "plugins"], check=True)
-    return collections
-
-
-def read_cpu_seconds() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
 
 
 def measure(snapshot: Path, collections: Path) -> float:
