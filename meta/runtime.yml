@@ -48,6 +48,7 @@ action_groups:
     - expelled_nodes
     - fact_check
     - flannel_network
+    - from_definition
     - group_host
     - helm_release
     - history_info

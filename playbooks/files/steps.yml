@@ -7,7 +7,10 @@
 # once       likewise, but only the first one that has answered, because the step works on the whole cluster
 # needs      a field of the plan that has to be true or filled. unless is the opposite
 # instance   events, for the etcd for Events
+# with_hooks the tasks in place of run, if the inventory has the hook before_host or after_host. So a hook that is not set costs no task
+# preview    the tasks in place of run, in check mode without these hooks. Nothing is interrupted, so all hosts take them together
 # compares   the step finds out itself what differs. So the stages preview and verify run it too, in check mode, or the tasks that this names
+# part       the part of the definition that it compares. A host takes the step only if the module compare_host finds that this part differs
 # registers  the variable with its result, from which the plan of each host is made
 # plans      the fields of that plan which come from it
 
@@ -24,9 +27,6 @@ before_changes:
   - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}
 
 fetch:
-  # The stage plan would refuse the same, but only after hosts have got programs and certificates.
-  - {name: Check the etcd data, run: etcd/check_data, hosts: survey.members_to_check}
-  - {name: Check the data of the etcd for Events, run: etcd/check_events_data, instance: events, hosts: survey.members_to_check, needs: survey.with_events}
   - {name: Check that deleted pools have no nodes, run: pools/check_deleted, once: survey.any_pool_master, needs: survey.former_pools}
   - {name: Send new CAs and keys to the backup storage before a host uses them, run: pki/send_keys, once: cluster.with_remote}
   # Before anything is installed, so that a missing or wrong file for one host stops the run for all.
@@ -34,8 +34,9 @@ fetch:
   - {name: Fetch and check the add-ons, run: addons/fetch, once: cluster.masters, needs: survey.has_addons}
   - name: Fetch and verify the binaries
     run: artifacts/fetch
-    hosts: survey.to_compare
+    hosts: survey.binaries_to_compare
     compares: true
+    part: binaries
     registers: __artifacts_result
     plans: [programs]
 
@@ -44,8 +45,9 @@ prepare:
   - {name: Prepare the operating system, run: node/system, hosts: survey.prepare_system, compares: true}
   - name: Install the certificates
     run: pki/certificates
-    hosts: survey.to_compare
+    hosts: survey.certificates_to_compare
     compares: true
+    part: certificates
     registers: __pki_installed
     plans: [certificates]
 
@@ -55,6 +57,7 @@ compare:
     hosts: survey.members_to_compare
     unless: cluster.playbook.keeps_etcd
     compares: true
+    part: etcd
     registers: etcd_plan
     plans: [etcd, snapshot_timer]
   - name: Compare the member of the etcd for Events
@@ -63,6 +66,7 @@ compare:
     hosts: survey.with_events
     unless: cluster.playbook.keeps_etcd
     compares: true
+    part: events
     registers: etcd_events_plan
     plans: [events]
   - name: Compare the optional components
@@ -70,25 +74,28 @@ compare:
     hosts: survey.with_options
     unless: cluster.playbook.keeps_etcd
     compares: true
+    part: options
     registers: etcd_options_plan
     plans: [options]
   - name: Compare the control plane
     run: masters/plan
     hosts: survey.masters_to_compare
     compares: true
+    part: control_plane
     registers: masters_plan
     plans: [control_plane]
   - name: Compare the node
     run: workers/plan
     hosts: survey.nodes_to_compare
     compares: true
+    part: node
     registers: workers_plan
     plans: [node]
 
 order:
   # The leaders are restarted last. If versions change, the stage cluster_state has found them.
   - {name: Find the etcd leader, run: etcd/try_leader, hosts: changes.interrupt_etcd, unless: survey.other_version}
-  - {name: Find the leaders of the controllers, run: masters/try_leaders, hosts: changes.interrupt_control_plane, unless: survey.other_version}
+  - {name: Find the leaders of the controllers, run: masters/try_leaders, hosts: changes.interrupt_controllers, unless: survey.other_version}
   - {name: Decide the order, run: cluster/order, once: changes.need_order}
   - {name: Write the order into a file, run: upgrade/write_order, once: cluster.masters, needs: run.has_order_file}
   - {name: Read which applications are ready, run: workers/read_applications, once: changes.stop_pods}
@@ -98,13 +105,13 @@ etcd:
   - {name: Start etcd, run: etcd/start, hosts: changes.start_etcd}
   - {name: Join etcd, run: etcd/join, each: order.join_etcd.hosts}
   - {name: Prepare etcd for an older version, run: etcd/downgrade, once: order.restart_etcd.hosts}
-  - {name: Restart etcd, run: etcd/roll, each: order.restart_etcd.hosts}
+  - {name: Restart etcd, run: etcd/roll, with_hooks: etcd/roll_with_hooks, each: order.restart_etcd.hosts}
   # Before the API servers, which do not start without it.
   - {name: Bootstrap the etcd for Events, run: etcd/bootstrap, instance: events, hosts: changes.bootstrap_events}
   - {name: Start the etcd for Events, run: etcd/start, instance: events, hosts: changes.start_events}
   - {name: Join the etcd for Events, run: etcd/join, instance: events, each: order.join_events.hosts}
   - {name: Prepare the etcd for Events for an older version, run: etcd/downgrade, instance: events, once: order.restart_events.hosts}
-  - {name: Restart the etcd for Events, run: etcd/roll, instance: events, each: order.restart_events.hosts}
+  - {name: Restart the etcd for Events, run: etcd/roll, with_hooks: etcd/roll_with_hooks, instance: events, each: order.restart_events.hosts}
   - {name: Keep nodes out of the etcd for Events, run: etcd/protect_events, once: changes.protect_events, compares: true}
   - {name: Store the pod network in etcd, run: cluster/store_network, once: changes.store_network, compares: true}
   - {name: Change the snapshot timer, run: etcd/snapshot_timer, hosts: changes.change_snapshot_timer}
@@ -119,11 +126,18 @@ rejoin:
   - {name: Join the etcd for Events again, run: etcd/rejoin, instance: events, each: rejoin.events}
 
 control_plane:
-  - {name: Restart the API server, run: masters/roll_api_server, each: order.restart_api_servers.hosts}
+  - name: Restart the API server
+    run: masters/roll_api_server
+    with_hooks: masters/roll_api_server_with_hooks
+    preview: masters/preview_api_server
+    each: order.restart_api_servers.hosts
   - {name: Remove the etcd for Events, run: etcd/remove_events, hosts: changes.remove_events}
-  - {name: Restart the controllers that do not lead, run: masters/roll_controllers, each: order.restart_controllers.hosts}
+  - {name: Restart the controllers that do not lead, run: masters/roll_controllers, preview: masters/restart_controllers, each: order.restart_controllers.hosts}
   # Their leadership moves once, to a controller that was restarted before.
-  - {name: Restart the leading controllers, run: masters/roll_leading_controllers, each: order.restart_leading_controllers.hosts}
+  - name: Restart the leading controllers
+    run: masters/roll_leading_controllers
+    preview: masters/restart_leading_controllers
+    each: order.restart_leading_controllers.hosts
   - {name: Apply the access rules, run: addons/access, once: cluster.masters, compares: true}
   # Not earlier, because it needs the API, and must not prevent its repair.
   - {name: Look for a canary before nodes restart, run: upgrade/check_restarts, once: order.restart_nodes.hosts, needs: survey.maybe_canaries}
@@ -140,6 +154,18 @@ start_nodes:
   - {name: Start the node, run: workers/start_or_leave_out, hosts: changes.start_nodes}
   # Before other nodes are drained, because the evicted pods need a node.
   - {name: Uncordon the node that an interrupted run left cordoned, run: workers/uncordon_or_record, hosts: changes.uncordon_nodes}
+
+# The play has one batch of nodes at a time.
+restart_node:
+  - {name: Run the hook before_host, run: cluster/before_node, hosts: order.restart_nodes.hosts, needs: run.has_before_host_hook}
+  - {name: Drain the node, run: workers/drain, hosts: order.drain_nodes}
+  - {name: Mark the canary, run: smoke_test/mark_canary, hosts: changes.canaries}
+  - {name: End the pods that need another container runtime or network, run: workers/end_pods, hosts: order.end_pods}
+  - {name: Restart the node, run: workers/start, hosts: order.restart_nodes.hosts}
+  - {name: Uncordon the node, run: workers/uncordon, hosts: order.restart_nodes.hosts}
+  # The step before has waited for it, but has left it cordoned.
+  - {name: Test the canary, run: smoke_test/test_canary, hosts: changes.canaries}
+  - {name: Run the hook after_host, run: cluster/after_node, hosts: order.restart_nodes.hosts, needs: run.has_after_host_hook}
 
 pools:
   - {name: Report the nodes that failed, run: upgrade/report_failure, once: run.failed_nodes}

@@ -16,6 +16,18 @@
       # One plan for all hosts.
       run_once: true
 
+# The stage plan would refuse the same, but only after hosts have got programs and certificates.
+- name: Check the etcd data
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.members_to_check') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the data of the members
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.etcd
+        tasks_from: check_all_data
+
 # Only the hosts that differ take part in the plays that follow.
 - name: Find the hosts that differ
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.maybe_unchanged') }}"
@@ -34,7 +46,8 @@
       run_once: true
 
 - name: Fetch the missing binaries
-  hosts: "{{ lookup('quorate.kubernetes.steps', 'fetch', want='hosts') }}"
+  # The records are stored before any change, also if nothing has to be fetched for it.
+  hosts: "{{ lookup('quorate.kubernetes.steps', 'fetch', want='hosts') or lookup('quorate.kubernetes.plan', 'survey.to_compare')[:1] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

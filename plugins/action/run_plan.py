@@ -77,6 +77,9 @@ class Planner:
             limit = self._task_vars["ansible_play_hosts_all"]
             survey = _host_plans.add_canaries(survey, self._topology, observations, limit=limit)
         changing = {*renewing, *rebuilding, *survey.canaries}
+        if playbook.replaces_etcd:
+            # Only the stage plan checks their data.
+            changing.update(survey.members_to_compare)
         survey = dataclasses.replace(
             survey,
             renew_pods=renewing,
@@ -141,17 +144,18 @@ class Planner:
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
 
     def skip_unchanged_hosts(self, plan: _model.Plan) -> _model.Plan:
-        """Spare the hosts in which the module compare_host has found no difference further comparisons."""
-        unchanged = set()
+        """Spare each host the steps for the parts in which the module compare_host has found no difference."""
+        differing = {}
         for name in plan.survey.maybe_unchanged:
             variables = _ansible.get_raw_variables(self._hostvars, name)
-            if _host_plans.is_unchanged(variables, survey=plan.survey.number, phase=_journal.APPLY):
-                unchanged.add(name)
-        return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
+            parts = _host_plans.get_differing_parts(variables, survey=plan.survey.number, phase=_journal.APPLY)
+            if parts is not None:
+                differing[name] = parts
+        return dataclasses.replace(plan, survey=_decide.without_unchanged_parts(plan.survey, differing))
 
     def plan_binaries(self, plan: _model.Plan) -> _model.Plan:
         """Find the hosts that lack binaries."""
-        hosts = _run_plan.without_left_out(plan.survey.to_compare, self._task_vars)
+        hosts = _run_plan.without_left_out(plan.survey.binaries_to_compare, self._task_vars)
         lacking = [name for name in hosts if self._require_result(name, _host_plans.BINARIES)["plan"]]
         return dataclasses.replace(
             plan, programs=_decide.plan_binaries(lacking, in_use=bool(plan.survey.other_version))
@@ -165,7 +169,11 @@ class Planner:
         renewing = set(plan.survey.renew_pods)
         for name in _run_plan.without_left_out(plan.survey.to_compare, self._task_vars):
             variables = _ansible.get_raw_variables(self._hostvars, name)
-            results = {key: variables[key] for key in earlier if _host_plans.has_succeeded(variables.get(key))}
+            results = {
+                key: variables[key]
+                for key, hosts in earlier.items()
+                if name in hosts and _host_plans.has_succeeded(variables.get(key))
+            }
             for key, hosts in needed.items():
                 if name in hosts:
                     results[key] = to_plain(_host_plans.require_result(name, variables, key))
@@ -191,16 +199,17 @@ class Planner:
             return _host_plans.choose_canary(self._topology, self._hostvars, plans)
         return []
 
-    def _list_expected_results(self, plan: _model.Plan) -> tuple[dict[str, set[str]], list[str]]:
-        """Return the hosts that must have each result, and the names of the results of earlier stages.
+    def _list_expected_results(self, plan: _model.Plan) -> tuple[dict[str, set[str]], dict[str, set[str]]]:
+        """Return the hosts that must have each result, and those that may have each result of an earlier stage.
 
         Those are optional, because a playbook may leave out the earlier stages.
         """
         if "reboot" in self._arguments["compared"]:
-            return {_host_plans.REBOOT: set(plan.cluster.hosts)}, []
+            return {_host_plans.REBOOT: set(plan.cluster.hosts)}, {}
         view = {**_run_plan.serialize(plan), "run": {"failed": []}}
-        needed = {step.registers: set(_steps.select_hosts(step, view)) for step in _steps.load_table()[_steps.COMPARE]}
-        return needed, [step.registers for step in _steps.list_planning_steps() if step.registers not in needed]
+        earlier = {step.registers: set(_steps.select_hosts(step, view)) for step in _steps.list_planning_steps()}
+        needed = {step.registers: earlier.pop(step.registers) for step in _steps.load_table()[_steps.COMPARE]}
+        return needed, earlier
 
     def plan_order(self, plan: _model.Plan) -> _model.Plan:
         """Decide the order and the batches in which running hosts are interrupted."""

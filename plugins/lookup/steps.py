@@ -73,7 +73,7 @@ def _build_loop_item(turn: _steps.Turn, *, is_for_all: bool) -> dict[str, Any]:
         "name": turn.step.name,
         "title": turn.title,
         "instance": turn.step.instance,
-        "earlier": list(turn.earlier),
+        "queue": list(turn.queue),
         "includes": step_tasks if is_for_all else HOST_FILTER_TASKS,
         "field": turn.step.field,
         "only": [] if is_for_all or turn.step.hosts else list(turn.hosts),

@@ -11,9 +11,9 @@ short_description: Find out in one task whether a host has changes
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Compares the binaries, certificates and components of a host with its observation, up to the first difference.
-  - It evaluates the same tasks of the roles as the steps that compare, so that Ansible need not load these roles for a host without changes.
-  - It only ever concludes that a host has no changes. In any doubt, and after any error, those steps compare the host.
+  - Compares each part of the definition of a host with its observation. The run then takes only the steps for the parts that differ.
+  - A part that cannot be compared counts as differing, so that its step reports the error.
+  - M(quorate.kubernetes.from_definition) reads what this module has evaluated.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
@@ -30,11 +30,12 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-differs:
-  description: The first step that has found a difference, or that cannot be decided here, with the reason. Empty if the host has no changes.
+differing:
+  description: The parts that differ. Binaries or certificates that differ are followed by all later parts, which may depend on them.
   returned: success
-  type: str
-  sample: Compare the control plane
+  type: list
+  elements: str
+  sample: [control_plane]
 phase:
   description: V(verify) in the last check of a run, and V(apply) before its changes.
   returned: success

@@ -89,7 +89,7 @@ options:
       - The part to decide. V(cluster) begins a new plan. V(order) is printed too.
       - V(api_hosts) takes all but masters and etcd nodes out of the plays that prepare hosts, until the next survey.
       - V(unchanged) compares the workers that are alike, and takes those without changes out of the plays that compare hosts.
-      - V(differing) does the same for the hosts in which M(quorate.kubernetes.compare_host) has found no difference.
+      - V(differing) does the same for each part of a host in which M(quorate.kubernetes.compare_host) has found no difference.
       - V(preview_survey) and V(preview_changes) are V(unchanged) and V(changes) for the stage C(preview).
     type: str
     choices:

@@ -207,8 +207,13 @@ def send_file(action: Any, path: str, *, to: str) -> None:
     action._fixup_perms2((get_remote_path(action), to), execute=False)
 
 
-def find_template(action: Any, name: str) -> str:
-    """Return the path at which M(ansible.builtin.template) would find a template, or raise C(AnsibleError)."""
+def find_template(action: Any, name: str, *, search_path: Sequence[str] = ()) -> str:
+    """Return the path at which M(ansible.builtin.template) would find a template, or raise C(AnsibleError).
+
+    C(search_path) replaces that of the task.
+    """
+    if search_path:
+        return str(action._loader.path_dwim_relative_stack(list(search_path), "templates", name))
     return str(action._find_needle("templates", name))
 
 

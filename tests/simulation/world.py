@@ -116,13 +116,13 @@ class World(abc.ABC):
         return outcome, self.view()
 
     def _run_playbook(self, step: Step) -> Outcome:
-        """Run a step. A preview of site judges other runs, so it must not share their second interpreter."""
+        """Run a step. A preview of site judges other runs, so it must not share their shortcuts."""
         arguments = self._arguments(step)
         if step.verb != "site" or "--check" not in step.words:
             return self._run(step, arguments)
         with mock.patch.dict(os.environ, ANSIBLE_CALLBACK_PLUGINS=str(CALLBACK_PLUGINS)):
             outcome = self._run(step, arguments)
-        if "The second interpreter is off." not in outcome.output:
+        if "The shortcuts are off." not in outcome.output:
             raise RuntimeError(f"The plugin in {CALLBACK_PLUGINS} has failed:\n{outcome.output[:2000]}")
         return outcome
 

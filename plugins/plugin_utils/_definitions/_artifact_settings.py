@@ -38,7 +38,7 @@ def build_arguments(templar: Any, variables: Mapping[str, Any], *, kinds: Sequen
     evaluator = _build_evaluator(
         templar, {**variables, "inventory_hostname": _STAND_IN, _cluster_topology.FACT: topology}
     )
-    arguments = evaluator.evaluate(_expressions.load_task_arguments("artifacts/tasks/install.yml", "artifacts"))
+    arguments = evaluator.evaluate(_expressions.load_role_variables("artifacts")["__artifacts_definition"])
     result = ArgumentSpecValidator(artifacts.ARGUMENT_SPEC).validate(arguments.value)
     if result.error_messages:
         raise ArtifactError(result.error_messages[0])

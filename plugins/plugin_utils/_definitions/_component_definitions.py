@@ -30,6 +30,11 @@ def parse(
         raise DefinitionError(f"The components of this task are not valid: {error}") from error
 
 
+def render_files(entries: Iterable[Mapping[str, Any]], templates: _templates.Templates) -> list[dict[str, Any]]:
+    """Return the definitions of some files, with their content in place of their templates."""
+    return [_render_template(entry, "template", "content", templates) for entry in entries]
+
+
 def find_differing_files(
     entries: Iterable[Mapping[str, Any]], observed: Mapping[str, ObservedFile | None], templates: _templates.Templates
 ) -> dict[str, str | None]:
@@ -38,8 +43,8 @@ def find_differing_files(
     Return the wanted digest of each file that differs, or None for a file that has to be absent.
     """
     wanted_digests = {}
-    for entry in entries:
-        content = _render_template(entry, "template", "content", templates).get("content")
+    for entry in render_files(entries, templates):
+        content = entry.get("content")
         wanted_digests[entry["path"]] = None if content is None else hashlib.sha256(content.encode()).hexdigest()
     differing = {}
     for path, wanted_digest in wanted_digests.items():
@@ -53,7 +58,7 @@ def find_differing_files(
 def _render_component(entry: Mapping[str, Any], templates: _templates.Templates) -> dict[str, Any]:
     component = _render_template(entry, "unit_template", "unit", templates)
     if entry.get("files"):
-        component["files"] = [_render_template(file, "template", "content", templates) for file in entry["files"]]
+        component["files"] = render_files(entry["files"], templates)
     component.pop("data_directories", None)
     if entry.get("unit_template") and (drop_in := _build_protection(entry, component["unit"], templates)):
         component["files"] = [*(component.get("files") or ()), drop_in]

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: a host that stands for many workers.
 
-It evaluates the tasks of the roles once for all of them.
+It evaluates the definitions of the roles once for all of them.
 
 Its name and addresses are placeholders, so a role may write them into a text, but must not decide anything by them.
 What the roles read of anything else is either known, or an error.
@@ -24,9 +24,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
     _certificate_plan,
     _component_definitions,
+    _host_definition,
     _views,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _references, _templates
 
 HOST = "quorate-mark-of-host"
 """Its name in the inventory."""
@@ -81,37 +82,36 @@ class StandIn:
         self, action: ActionBase, variables: Mapping[str, Any], *, templates: type[_templates.Templates]
     ) -> None:
         self._variables = {**variables, **_bind_host_entries(variables)}
-        self._evaluator = _expressions.Evaluator(action._templar, self._variables)
-        self._templates = templates(action, self._variables)
+        self._templar = action._templar
+        self._templates = templates(action, self._variables, optional=_expressions.load_all_role_variables())
 
     def render_components(self) -> list[dict[str, Any]]:
         """Return the components of the worker, with rendered templates."""
-        arguments = _expressions.load_task_arguments("workers/tasks/plan.yml", "component_plan")
+        entries = self.evaluate(_host_definition.PARTS["node"].variable)["components"]
         with self._refuse_unknown_values():
-            entries = self._evaluator.evaluate(arguments["components"]).value
             rendered, _components = _component_definitions.parse(entries, self._templates)
         return rendered
 
     def evaluate_certificate_arguments(self) -> dict[str, Any]:
         """Return the arguments that the role pki gives the module certificates."""
-        arguments = _expressions.load_task_arguments("pki/tasks/certificates.yml", "certificates")
-        # The passphrase may be costly to look up, and only signing needs it.
-        return self._evaluate_arguments({**arguments, "passphrase": ""}, _certificate_plan.ARGUMENT_SPEC)
+        return self._evaluate_arguments("certificates", _certificate_plan.ARGUMENT_SPEC)
 
     def evaluate_artifact_arguments(self) -> dict[str, Any]:
         """Return the arguments that the role artifacts gives its module."""
-        arguments = _expressions.load_task_arguments("artifacts/tasks/install.yml", "artifacts")
-        return self._evaluate_arguments(arguments, artifacts.ARGUMENT_SPEC)
+        return self._evaluate_arguments("binaries", artifacts.ARGUMENT_SPEC)
 
     def evaluate(self, expression: str) -> Any:
         """Return the value of a Jinja expression, which is given without braces."""
+        template = _ansible.trust_as_template(f"{{{{ {expression} }}}}")
+        variables = _references.without_unused(
+            self._variables, template, optional=_expressions.load_all_role_variables()
+        )
         with self._refuse_unknown_values():
-            return self._evaluator.evaluate(_ansible.trust_as_template(f"{{{{ {expression} }}}}")).value
+            return _expressions.Evaluator(self._templar, variables).evaluate(template).value
 
-    def _evaluate_arguments(self, arguments: Mapping[str, Any], specification: Mapping[str, Any]) -> dict[str, Any]:
-        with self._refuse_unknown_values():
-            values = self._evaluator.evaluate(arguments).value
-            result = ArgumentSpecValidator(dict(specification)).validate(values)
+    def _evaluate_arguments(self, part: str, specification: Mapping[str, Any]) -> dict[str, Any]:
+        values = self.evaluate(_host_definition.PARTS[part].variable)
+        result = ArgumentSpecValidator(dict(specification)).validate(values)
         if result.error_messages:
             raise _component_definitions.DefinitionError(result.error_messages[0])
         return dict(result.validated_parameters)

@@ -178,6 +178,11 @@ class HostPlan:
         return bool(self.reboot) or _has_restart(self.control_plane)
 
     @property
+    def interrupts_controllers(self) -> bool:
+        controllers = {name: action for name, action in self.control_plane.items() if name not in API_COMPONENTS}
+        return bool(self.reboot) or _has_restart(controllers)
+
+    @property
     def drained_for_restart(self) -> bool:
         """A new container runtime ends all pods, so the node is always drained before."""
         # No other node reaches pods with outdated addresses, so there is nothing to protect.

@@ -146,6 +146,8 @@ def survey_hosts(
         hosts=list(observations),
         nodes=_merge_hosts(masters, nodes),
         to_compare=list(observations),
+        binaries_to_compare=list(observations),
+        certificates_to_compare=list(observations),
         members_to_compare=members,
         masters_to_compare=masters,
         nodes_to_compare=nodes,
@@ -227,12 +229,22 @@ def _has_addon_records(observation: Observation) -> bool:
 
 def without_unchanged(survey: _model.Survey, unchanged: Collection[str]) -> _model.Survey:
     """Take some hosts out of each list of the survey from which a comparison gets its hosts."""
-    field_names = {"maybe_unchanged", "members_to_check"}
+    field_names = {"maybe_unchanged", "to_compare"}
     field_names.update(step.field.removeprefix("survey.") for step in _steps.list_planning_steps())
     fields: dict[str, Any] = {}
     for name in field_names:
         fields[name] = [host for host in getattr(survey, name) if host not in unchanged]
     return dataclasses.replace(survey, **fields)
+
+
+def without_unchanged_parts(survey: _model.Survey, differing: Mapping[str, Collection[str]]) -> _model.Survey:
+    """Take some hosts out of the comparisons of all parts but those that differ on them."""
+    fields: dict[str, Any] = {}
+    for step in _steps.list_planning_steps():
+        name = step.field.removeprefix("survey.")
+        fields[name] = [host for host in getattr(survey, name) if step.part in differing.get(host, [step.part])]
+    unchanged = {host for host, parts in differing.items() if not parts}
+    return without_unchanged(dataclasses.replace(survey, **fields), unchanged)
 
 
 def _serves_api(observation: Observation) -> bool:
@@ -275,7 +287,7 @@ def plan_changes(
         return [name for name, plan in hosts.items() if predicate(plan)]
 
     interrupt_etcd = select(lambda plan: plan.reboot or plan.etcd == RESTART)
-    interrupt_control_plane = select(lambda plan: plan.interrupts_control_plane)
+    interrupt_controllers = select(lambda plan: plan.interrupts_controllers)
     return _model.Changes(
         hosts=hosts,
         bootstrap_etcd=select(lambda plan: plan.etcd == BOOTSTRAP),
@@ -294,7 +306,7 @@ def plan_changes(
         canaries=select(lambda plan: plan.canary),
         resume_reboot=select(lambda plan: plan.rebooted and not plan.reboot),
         interrupt_etcd=[name for name in interrupt_etcd if name in topology["etcd"]],
-        interrupt_control_plane=[name for name in interrupt_control_plane if name in topology["masters"]],
+        interrupt_controllers=[name for name in interrupt_controllers if name in topology["masters"]],
         stop_pods=[name for name in topology["nodes"] if name in hosts and hosts[name].stops_pods],
         need_order=select(lambda plan: plan.needs_order),
     )
@@ -332,6 +344,8 @@ def plan_order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_mas
         restart_leading_controllers=build_stage(_rollout_plan.RESTART_LEADING_CONTROLLERS),
         restart_nodes=build_stage(_rollout_plan.RESTART_NODES),
         reboot_hosts=build_stage(_rollout_plan.REBOOT_HOSTS),
+        drain_nodes=[host for host, step in node_steps.items() if step["drained"]],
+        end_pods=[host for host, step in node_steps.items() if step["ends_pods"]],
         leading=leading,
         node_steps=node_steps,
     )

@@ -42,13 +42,16 @@ def has_succeeded(result: Any) -> bool:
     return not (result.get("skipped") or result.get("failed") or result.get("unreachable"))
 
 
+def get_differing_parts(variables: Mapping[str, Any], *, survey: int, phase: str) -> list[str] | None:
+    """Return what the module compare_host has found on a host. None unless it has run in this phase and survey."""
+    result = variables.get(COMPARISON) or {}
+    is_current = has_succeeded(result) and result.get("survey") == survey and result.get("phase") == phase
+    return list(result["differing"]) if is_current else None
+
+
 def is_unchanged(variables: Mapping[str, Any], *, survey: int, phase: str) -> bool:
     """Whether the module compare_host has found no difference on a host, in this phase and since this survey."""
-    result = variables.get(COMPARISON) or {}
-    if not has_succeeded(result):
-        return False
-    is_current = result.get("survey") == survey and result.get("phase") == phase
-    return is_current and result.get("differs") == ""
+    return get_differing_parts(variables, survey=survey, phase=phase) == []
 
 
 def require_result(host: str, variables: Mapping[str, Any], name: str) -> Mapping[str, Any]:

@@ -75,8 +75,10 @@ class Survey:
     absent: Hosts = ()  # in the limit of the run, but not observed
     nodes: Hosts = ()  # observed, masters first
     to_compare: Hosts = ()  # the observed ones, but for those that are known to have no changes
+    binaries_to_compare: Hosts = ()  # of those, the ones in which this part of the definition may differ
+    certificates_to_compare: Hosts = ()
     members_to_compare: Hosts = ()
-    members_to_check: Hosts = ()  # the same, unless the playbook keeps or replaces their data
+    members_to_check: Hosts = ()  # the observed members, unless the playbook keeps or replaces their data
     masters_to_compare: Hosts = ()
     nodes_to_compare: Hosts = ()
     maybe_unchanged: Hosts = ()  # those to compare whose observation alone shows no change
@@ -138,7 +140,7 @@ class Changes:
     canaries: Hosts = ()
     resume_reboot: Hosts = ()
     interrupt_etcd: Hosts = ()  # restart or reboot, so their order depends on the leader
-    interrupt_control_plane: Hosts = ()
+    interrupt_controllers: Hosts = ()  # likewise
     stop_pods: Hosts = ()  # nodes that are drained or rebooted, or end their pods
     need_order: Hosts = ()
     verify: Hosts = ()  # observed again at the end
@@ -167,6 +169,8 @@ class Order:
     restart_leading_controllers: Stage = Stage()
     restart_nodes: Stage = Stage()
     reboot_hosts: Stage = Stage()
+    drain_nodes: Hosts = ()  # before their restart or reboot
+    end_pods: Hosts = ()  # likewise
     # master -> its controllers that restart last
     leading: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
     # host -> the step that restarts or reboots it

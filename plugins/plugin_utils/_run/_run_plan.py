@@ -58,6 +58,8 @@ def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:
         "absent": [*survey["absent"], *failed],
         "failed": failed,
         "failed_nodes": failed_nodes,
+        "has_after_host_hook": "after_host" in plan["cluster"]["hooks"],
+        "has_before_host_hook": "before_host" in plan["cluster"]["hooks"],
         "has_failed_canary": not canaries.isdisjoint([*failed, *failed_nodes]),
         "has_hooks": not set(plan["cluster"]["hooks"]).isdisjoint(variables.get("__cluster_hooks") or ()),
         "has_order_file": bool(variables.get("upgrade_plan_file")),
@@ -71,10 +73,9 @@ def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:
 
 def get_earlier_hosts(variables: Mapping[str, Any]) -> list[str]:
     """Return the hosts that come before that of a task, in a step or a play that takes one after the other."""
-    if step := variables.get("__cluster_step"):
-        return list(step["earlier"])
-    hosts = list(variables["ansible_play_hosts_all"])
-    return hosts[: hosts.index(variables["inventory_hostname"])]
+    step = variables.get("__cluster_step")
+    hosts = list(step["queue"] if step else variables["ansible_play_hosts_all"])
+    return hosts[: hosts.index(variables["inventory_hostname"])] if hosts else []
 
 
 def get_left_out(variables: Mapping[str, Any]) -> list[str]:

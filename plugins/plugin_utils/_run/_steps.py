@@ -50,7 +50,10 @@ class Step:
     needs: str = ""
     unless: str = ""
     instance: str = "objects"
+    with_hooks: str = ""
+    preview: str = ""
     compares: bool | str = False
+    part: str = ""
     registers: str = ""
     plans: Sequence[str] = ()
 
@@ -88,19 +91,11 @@ class Turn:
     only_compares: bool = False
 
     @property
-    def earlier(self) -> Sequence[str]:
-        """The hosts of the queue that take the step before this turn."""
-        if not self.queue:
-            return []
-        position = self.queue.index(self.hosts[0])
-        return self.queue[:position]
-
-    @property
     def title(self) -> str:
         if self.only_compares:
             return f"{self.step.name}, in check mode"
-        if self.queue:
-            return f"{self.step.name} on {self.hosts[0]}, {len(self.earlier) + 1} of {len(self.queue)}"
+        if self.queue and len(self.hosts) == 1:
+            return f"{self.step.name} on {self.hosts[0]}, {self.queue.index(self.hosts[0]) + 1} of {len(self.queue)}"
         return self.step.name
 
 
@@ -176,13 +171,21 @@ def plan_turns(stage: str, plan: Plan, *, changed: Collection[tuple[str, str]] =
 
 
 def _plan_table_stage(stage: str, plan: Plan) -> Iterator[Turn]:
+    has_hooks = plan["run"]["has_before_host_hook"] or plan["run"]["has_after_host_hook"]
     for step in load_table()[stage]:
         hosts = select_hosts(step, plan)
-        if step.each:
-            for name in hosts:
-                yield Turn(step, [name], queue=hosts)
-        else:
+        if not step.each:
             yield Turn(step, hosts)
+        elif step.with_hooks and has_hooks:
+            yield from _queue_turns(dataclasses.replace(step, run=step.with_hooks), hosts)
+        elif step.preview and plan["run"]["is_check"]:
+            yield Turn(dataclasses.replace(step, run=step.preview), hosts, queue=hosts)
+        else:
+            yield from _queue_turns(step, hosts)
+
+
+def _queue_turns(step: Step, hosts: Sequence[str]) -> list[Turn]:
+    return [Turn(step, [name], queue=hosts) for name in hosts]
 
 
 def _plan_preview(plan: Plan, *, for_cluster: bool) -> Iterator[Turn]:

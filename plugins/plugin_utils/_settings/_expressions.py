@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import functools
+import itertools
 import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
@@ -88,16 +88,24 @@ def load_role_variables(role: str) -> dict[str, Any]:
 
 
 @functools.cache
-def _load_all_role_variables() -> dict[str, Any]:
+def load_all_role_variables() -> dict[str, Any]:
+    """Return the defaults and the internal variables of all roles."""
     variables = {}
     for role in _load_by_role(DEFAULTS):
         variables.update(load_role_variables(role))
     return variables
 
 
+@functools.cache
+def load_internal_variables() -> dict[str, Any]:
+    """Return the variables below C(vars) of all roles. In a role, they win over the inventory."""
+    names = itertools.chain.from_iterable(_load_by_role(INTERNAL).values())
+    return {name: load_all_role_variables()[name] for name in names}
+
+
 def list_internal_names() -> frozenset[str]:
     """Return the variables of the roles that are no settings."""
-    return frozenset(_load_all_role_variables()).difference(load_role_defaults())
+    return frozenset(load_all_role_variables()).difference(load_role_defaults())
 
 
 @functools.cache
@@ -106,7 +114,7 @@ def list_role_flags(variable: str) -> frozenset[str]:
     role = variable.partition("_")[0]
     names: set[str] = set()
     for internal_variable in (f"__{variable}", f"__{role}_tls_flags"):
-        flags = _load_all_role_variables().get(internal_variable, {})
+        flags = load_all_role_variables().get(internal_variable, {})
         # A flag with a conditional expression is set only in some clusters.
         names.update(name for name, value in flags.items() if not _jinja.has_condition(value))
     return frozenset(names)
@@ -122,17 +130,6 @@ def preload_roles() -> None:
     _load_fallback_variables()
 
 
-def load_tasks(path: str) -> list[dict[str, Any]]:
-    """Return the tasks of a file below the directory roles, not yet evaluated."""
-    return list(_prepare_templates(_load_yaml(ROLES / path)))
-
-
-def load_task_arguments(path: str, module: str) -> dict[str, Any]:
-    """Return the arguments of the first task in such a file that calls this module of the collection."""
-    name = f"quorate.kubernetes.{module}"
-    return dict(next(task[name] for task in load_tasks(path) if name in task))
-
-
 def _prepare_templates(value: Any) -> Any:
     """Mark all texts in a value from a role as templates that may be evaluated."""
     if isinstance(value, dict):
@@ -145,7 +142,7 @@ def _prepare_templates(value: Any) -> Any:
 @functools.cache
 def _load_fallback_variables() -> dict[str, Any]:
     """Return the variables of all roles, so that paths in the state directory work before the topology exists."""
-    return {name: _provide_directory(value) for name, value in _load_all_role_variables().items()}
+    return {name: _provide_directory(value) for name, value in load_all_role_variables().items()}
 
 
 def _provide_directory(value: Any) -> Any:
@@ -214,20 +211,9 @@ class Evaluator:
         """Return the variables that are not empty."""
         return self._host_variables
 
-    def settle(self, names: Iterable[str]) -> None:
-        """Replace these variables by their values, one after the other. Ansible evaluates a variable again at each use.
-
-        One that fails stays as it is, because nothing may use it. So does one whose value looks like an expression.
-        """
-        for name in names:
-            with contextlib.suppress(ExpressionError):
-                value = self._render(self._templar_without_defaults, self._host_variables[name])
-                if is_plain(value):
-                    self._host_variables[name] = value
-
     def as_in_roles(self, converted: Iterable[str]) -> dict[str, Any]:
         """Return all variables that a task of the roles would have, with these converted as by L(evaluate_for_roles)."""
-        variables = {**_load_all_role_variables(), **self._host_variables}
+        variables = {**load_all_role_variables(), **self._host_variables}
         for name in converted:
             variables[name] = self.evaluate_for_roles(name)
         return variables

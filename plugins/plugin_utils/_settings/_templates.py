@@ -11,6 +11,7 @@ from __future__ import annotations
 import datetime
 import os
 import pwd
+from collections.abc import Collection, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +19,7 @@ from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _references
 
 PRIVATE_KEY = "PRIVATE KEY-----"
 
@@ -55,25 +57,42 @@ class Templates:
     """Finds and renders the templates that a task names.
 
     They are searched for as M(ansible.builtin.template) does, and then in all roles of this collection. So a role can
-    apply an object that another role defines.
+    apply an object that another role defines. C(search_path) replaces that of the task. A template gets
+    the variables of C(optional) only if it can read them.
     """
 
-    def __init__(self, action: ActionBase, task_vars: dict[str, Any]) -> None:
+    def __init__(
+        self,
+        action: ActionBase,
+        task_vars: dict[str, Any],
+        *,
+        search_path: Sequence[str] = (),
+        optional: Collection[str] = (),
+    ) -> None:
         self._action = action
         self._variables = task_vars
+        self._search_path = search_path
+        self._optional = optional
         self._templars: dict[str, Any] = {}
+        self.rendered_sources: list[str] = []
 
     def text(self, name: str) -> str:
         """Render a template with the variables of the task."""
         path = self._find_path(name)
-        templar = self._get_templar(os.path.dirname(path))
-        templar.available_variables = {**_build_template_variables(name, path), **self._variables}
         content = _local.decode_text(Path(self._action._loader.get_real_file(path)).read_bytes())
         if PRIVATE_KEY in content:
             raise AnsibleActionFail(
                 f"{path} contains a private key, so it is not sent to a host as a template. Correct the variable that names it."
             )
+        self.rendered_sources.append(content)
         text = _ansible.trust_as_template(content)
+        variables = {**_build_template_variables(name, path), **self._variables}
+        if self._optional:
+            variables = _references.without_unused(variables, content, optional=self._optional)
+        # Only a template that includes others needs the search path of its own directory.
+        has_includes = bool(_references.INDIRECT_READ.search(content))
+        templar = self._get_templar(os.path.dirname(path) if has_includes else str(ROLES))
+        templar.available_variables = variables
         try:
             return str(templar.template(text, escape_backslashes=False))
         except AnsibleError as error:
@@ -111,7 +130,7 @@ class Templates:
 
     def _find_path(self, name: str) -> str:
         try:
-            return _ansible.find_template(self._action, name)
+            return _ansible.find_template(self._action, name, search_path=self._search_path)
         except AnsibleError:
             matches = list(ROLES.glob(f"*/templates/{name}")) if os.path.basename(name) == name else []
             if len(matches) != 1:

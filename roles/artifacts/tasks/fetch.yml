@@ -1,7 +1,4 @@
 ---
-# Besides Ansible, _one_pass.py reads this file.
-# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
-
 - name: Fetch and verify the missing binaries
   ansible.builtin.import_tasks: install.yml
   vars:

@@ -1,9 +1,11 @@
 ---
 # A member becomes ready only once a quorum runs. So start all members before waiting for any.
 - name: Start the members of the new cluster
-  quorate.kubernetes.components:
-    components: "{{ __etcd_components }}"
-    wait: false
+  quorate.kubernetes.from_definition:
+    part: "{{ __etcd_this.part }}"
+    module: components
+    arguments:
+      wait: false
   vars:
     etcd_phase: new
 
@@ -19,5 +21,6 @@
 
 # Write this only once the cluster has a quorum. Until then the bootstrap can be resumed.
 - name: Record that the cluster is bootstrapped
-  quorate.kubernetes.components:
-    components: "{{ __etcd_components }}"
+  quorate.kubernetes.from_definition:
+    part: "{{ __etcd_this.part }}"
+    module: components

@@ -1,7 +1,4 @@
 ---
-# Besides Ansible, _one_pass.py reads this file.
-# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
-
 - name: Decide which members bootstrap a cluster, keep their data, or join
   quorate.kubernetes.etcd_bootstrap:
     data: "{{ __etcd_log }}"

@@ -1,13 +1,12 @@
 ---
-# Besides Ansible, _one_pass.py reads this file.
-# Before you edit it, see plugins/plugin_utils/_definitions/README.md.
-
 - name: Decide which members bootstrap the etcd for Events, keep their data, or join
   quorate.kubernetes.etcd_bootstrap:
     events: true
     data: "{{ __etcd_log }}"
     cluster: "{{ cluster_topology.etcd_events_initial_cluster }}"
     token: "{{ __etcd_token }}"
+  vars:
+    __etcd_instance: events
   # One decision for all members.
   run_once: true
   # It is removed whatever data it has.

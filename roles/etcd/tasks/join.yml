@@ -21,11 +21,13 @@
 
 # Do not wait: a learner answers no linearizable reads, so its readiness check fails.
 - name: Start the learner
-  quorate.kubernetes.components:
-    components: "{{ __etcd_components }}"
-    wait: false
-    # Only the playbook site applies other settings to a member that is ready.
-    allow_restart: "{{ not __etcd_rejoins }}"
+  quorate.kubernetes.from_definition:
+    part: "{{ __etcd_this.part }}"
+    module: components
+    arguments:
+      wait: false
+      # Only the playbook site applies other settings to a member that is ready.
+      allow_restart: "{{ not __etcd_rejoins }}"
   vars:
     etcd_phase: joining
 
@@ -39,5 +41,6 @@
     assume_healthy: ["{{ inventory_hostname }}"]
 
 - name: Wait until the member is ready
-  quorate.kubernetes.components:
-    components: "{{ __etcd_components }}"
+  quorate.kubernetes.from_definition:
+    part: "{{ __etcd_this.part }}"
+    module: components

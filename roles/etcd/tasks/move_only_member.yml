@@ -1,9 +1,11 @@
 ---
 # It starts at any address, but members that join later would look for it at the former one.
 - name: Start the member at its new address
-  quorate.kubernetes.components:
-    components: "{{ __etcd_components }}"
-    allow_restart: false
+  quorate.kubernetes.from_definition:
+    part: "{{ __etcd_this.part }}"
+    module: components
+    arguments:
+      allow_restart: false
   vars:
     etcd_phase: moving
 

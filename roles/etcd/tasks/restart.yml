@@ -8,8 +8,9 @@
   when: __etcd_peer_url not in (etcd_before_restart.cluster | default({})).members | default([]) | map(attribute='peer_urls') | flatten
 
 - name: Restart the member
-  quorate.kubernetes.components:
-    components: "{{ __etcd_components }}"
+  quorate.kubernetes.from_definition:
+    part: "{{ __etcd_this.part }}"
+    module: components
 
 - name: Wait until all members agree
   ansible.builtin.import_tasks: confirm.yml

@@ -18,9 +18,11 @@
 
 # A member becomes ready only once a quorum runs. So start all members before waiting for any.
 - name: Start the members of the restored cluster
-  quorate.kubernetes.components:
-    components: "{{ __etcd_components }}"
-    wait: false
+  quorate.kubernetes.from_definition:
+    part: "{{ __etcd_this.part }}"
+    module: components
+    arguments:
+      wait: false
 
 - name: Wait until the members have a quorum
   quorate.kubernetes.etcd_quorum:

@@ -1,4 +1,6 @@
 ---
 - name: Restart the controllers that do not lead
-  quorate.kubernetes.components:
-    components: "{{ __masters_controllers | rejectattr('name', 'in', __masters_leading) }}"
+  quorate.kubernetes.from_definition:
+    part: control_plane
+    module: components
+    without: "{{ __masters_serving + __masters_leading }}"

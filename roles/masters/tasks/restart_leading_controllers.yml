@@ -1,4 +1,6 @@
 ---
 - name: Restart the controllers that lead
-  quorate.kubernetes.components:
-    components: "{{ __masters_controllers | selectattr('name', 'in', __masters_leading) }}"
+  quorate.kubernetes.from_definition:
+    part: control_plane
+    module: components
+    only: "{{ __masters_leading }}"

@@ -4,7 +4,7 @@
     __fail_on_lost_connection: true
   block:
     - name: Restart the API server
-      ansible.builtin.import_tasks: restart_api_server.yml
+      ansible.builtin.import_tasks: change_api_server.yml
   rescue:
     - name: Report the failure
       ansible.builtin.include_role:

@@ -19,7 +19,9 @@
   when: cluster_topology.etcd_events_urls | length > 0 and not ansible_check_mode
 
 - name: Start the control plane
-  quorate.kubernetes.components:
-    components: "{{ __masters_components }}"
-    # A restart needs a check of the other masters first. See restart_api_server.yml.
-    allow_restart: false
+  quorate.kubernetes.from_definition:
+    part: control_plane
+    module: components
+    arguments:
+      # A restart needs a check of the other masters first. See restart_api_server.yml.
+      allow_restart: false

@@ -1,5 +1,7 @@
 ---
 # For the playbook restore, which has stopped all API servers.
 - name: Start the API server
-  quorate.kubernetes.components:
-    components: "{{ __masters_components | selectattr('name', 'in', __masters_serving) | list }}"
+  quorate.kubernetes.from_definition:
+    part: control_plane
+    module: components
+    only: "{{ __masters_serving }}"

@@ -1,4 +1,4 @@
-"""Turns off the second interpreter of task files in one run, so that Ansible itself compares each host.
+"""Turns off the shortcuts of one run, so that each host takes all steps that compare, with a new definition.
 
 Ansible loads this plugin before it forks the processes of the tasks, so they inherit the replaced functions.
 """
@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike, _one_pass
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike, _definition_store
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans
 
 
 class CallbackModule(CallbackBase):
@@ -17,8 +18,10 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_start(self, _playbook):
         # After a renaming, the assignments alone would have no effect, and nobody would notice.
-        assert callable(_one_pass.find_first_difference)
+        assert callable(_host_plans.get_differing_parts)
+        assert callable(_definition_store.load)
         assert callable(_alike.find_unchanged)
-        _one_pass.find_first_difference = lambda *_arguments, **_options: "the simulation"
+        _host_plans.get_differing_parts = lambda *_arguments, **_options: None
+        _definition_store.load = lambda *_arguments: None
         _alike.find_unchanged = lambda *_arguments, **_options: set()
-        self._display.display("The second interpreter is off.")
+        self._display.display("The shortcuts are off.")

@@ -92,3 +92,25 @@ def test_new_control_node_restores_the_backup_on_an_empty_master(cluster, tmp_pa
     cluster.playbook("restore", "--extra-vars=restore_snapshot=latest restore_confirmed=kubernetes").ok()
     assert (cluster.host("m1").api_problem(), cluster.host("m1").versions()) == ("", versions)
     assert cluster.playbook("site").ok().changed == []
+
+
+def test_run_changes_nothing_in_a_cluster_with_all_options(tmp_path):
+    cluster = Cluster(tmp_path)
+    for name, runtime in zip(cluster.add_workers(2), ("crio", "docker")):
+        cluster.groups["workers"][name]["container_runtime_name"] = runtime
+    cluster.variables |= {
+        "artifacts_images": "registry",
+        "artifacts_mirror": "https://mirror.example.com",
+        "cluster_events_store": "separate",
+        "cluster_pools": {"web": {"network": "10.0.1.0/24", "maximum": 5}},
+        "container_runtime_registries": {"docker.io": {"mirrors": ["https://mirror.example.com"]}},
+        "log_shipper_endpoint": "https://logs.example.com",
+        "node_logs": True,
+        "node_metrics": True,
+        "pki_passphrase": "passphrase of the team",
+    }
+    cluster.collection = releases.check_out("2195d259", tmp_path / "release")
+    cluster.watch = answers_for(cluster.collection)
+    cluster.playbook("site").ok()
+    cluster.collection, cluster.watch = ROOT, None
+    assert cluster.playbook("site").ok().changed == []

@@ -32,13 +32,12 @@ def load(name: str) -> Any:
 
 
 VARIABLES = {**load("defaults/main.yml"), **load("vars/main/certificates.yml")}
-[TASK] = load("tasks/certificates.yml")
 
 
 def certificates_of(host: str, topology: Mapping[str, Any]) -> list[dict[str, Any]]:
     """The definitions that the task of the role passes to the module for a host."""
     templar = templar_with({**VARIABLES, "cluster_topology": topology, "inventory_hostname": host})
-    return list(templar.template(TASK["quorate.kubernetes.certificates"]["certificates"]))
+    return list(templar.template(VARIABLES["__pki_definition"]["certificates"]))
 
 
 def inventory(

@@ -15,7 +15,7 @@ __etcd_bootstrap:
     QUORATE_MOVING: "true"
   new:
     ETCD_INITIAL_CLUSTER_STATE: new
-    ETCD_INITIAL_CLUSTER_TOKEN: "{{ (etcd_events_bootstrap_plan if __etcd_is_events else etcd_bootstrap_plan).hosts[inventory_hostname].token | default('') }}"
+    ETCD_INITIAL_CLUSTER_TOKEN: "{{ __etcd_decision.token | default('') }}"
     ETCD_INITIAL_CLUSTER: "{{ cluster_topology[__etcd_this.initial_cluster] }}"
 
 __etcd_is_moving: >-

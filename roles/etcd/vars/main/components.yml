@@ -22,7 +22,25 @@ __etcd_possible_directories:
   - {path: "{{ __etcd_directory }}", mode: "0700", owner: etcd}
   - {path: "{{ __etcd_log_directory }}", mode: "0700", owner: etcd}
 
-__etcd_components: "{{ __etcd_events_components if __etcd_is_events else __etcd_objects_components }}"
+__etcd_definition:
+  components: "{{ __etcd_objects_components }}"
+  files: "{{ __etcd_snapshot_wanted if etcd_snapshot_schedule else __etcd_snapshot_absent }}"
+  action: "{{ __etcd_first_action }}"
+  also:
+    returns: "{{ __etcd_decision.returns | default(false) }}"
+    store_network: "{{ etcd_flannel | bool and not cluster_topology.network.is_own }}"
+
+__etcd_events_definition:
+  components: "{{ __etcd_events_components if 'etcd_events' in __etcd_self.kinds else [{'name': 'etcd-events', 'state': 'absent'}] }}"
+  action: "{{ __etcd_first_action }}"
+
+# Of hosts that only run etcd. On nodes, the role workers has these components.
+__etcd_options_definition:
+  components: "{{ node_standalone_components + monitoring_components + log_shipper_components }}"
+
+# What check_data.yml or check_events_data.yml has decided for this host. Only a comparison needs it.
+__etcd_decision: "{{ (etcd_events_bootstrap_plan if __etcd_is_events else etcd_bootstrap_plan).hosts[inventory_hostname] | default({}) }}"
+__etcd_first_action: "{{ __etcd_decision.action if __etcd_decision.get('action') in ['bootstrap', 'join'] else '' }}"
 
 __etcd_bootstrap_file:
   path: /etc/etcd/bootstrap.env
@@ -71,6 +89,3 @@ __etcd_events_components:
     watch:
       - /etc/etcd/pki/ca.crt
     ready: *ready
-
-# Of hosts that only run etcd. tasks/load_options.yml loads these variables.
-__etcd_optional_components: "{{ node_standalone_components + monitoring_components + log_shipper_components }}"

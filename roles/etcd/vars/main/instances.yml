@@ -5,6 +5,7 @@ __etcd_this: "{{ __etcd_instances[__etcd_instance] }}"
 __etcd_instances:
   objects:
     unit: etcd.service
+    part: etcd
     ports: {client: 2379, peer: 2380, metrics: 2381}
     local: https://127.0.0.1:2379
     # Fields of the observation, of the topology, and of the plan.
@@ -16,6 +17,7 @@ __etcd_instances:
     rejoining: rejoin.etcd
   events:
     unit: etcd-events.service
+    part: events
     ports: {client: 2382, peer: 2383, metrics: 2384}
     local: https://127.0.0.1:2382
     observed: etcd_events

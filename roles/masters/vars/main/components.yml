@@ -5,6 +5,11 @@ __masters_local: "https://127.0.0.1:{{ cluster_topology.api.port }}"
 
 __masters_api_server_runs: "{{ (ansible_facts.host_observation.components['kube-apiserver'] | default({})).get('unit', {}).get('active') == 'active' }}"
 
+# Whether the run stops an API server that the cluster may need. See ask_own_api_server.yml.
+__masters_interrupts_api: >-
+  {{ 'restart' in __masters_serving | select('in', masters_plan.actions) | map('extract', masters_plan.actions)
+  and not __masters_own.servers.own | default('') }}
+
 # Masters whose API servers a real run has started or restarted before it comes to this one. Check mode has not.
 __masters_previewed: "{{ __masters_started + lookup('quorate.kubernetes.plan', 'run.earlier_hosts') if ansible_check_mode else [] }}"
 __masters_started: "{{ __masters_changed | selectattr('value.control_plane.kube-apiserver', 'equalto', 'start') | map(attribute='key') | list }}"
@@ -24,6 +29,9 @@ __masters_controller_manager_kubeconfig: >-
 
 __masters_scheduler_kubeconfig: >-
   {{ __masters_local | quorate.kubernetes.kubeconfig(user='system:kube-scheduler', directory='/etc/kubernetes/kube-scheduler') }}
+
+__masters_definition:
+  components: "{{ __masters_components }}"
 
 # The load balancer starts before the API server uses it, and is removed after the API server has stopped using it.
 __masters_components: >-
@@ -142,8 +150,6 @@ __masters_controller_manager_files:
     secret: "{{ __masters_signing_key }}"
     mode: "0600"
     owner: kube-controller-manager
-
-__masters_controllers: "{{ __masters_components | rejectattr('name', 'in', __masters_serving) }}"
 
 # Controllers of this master that lead, so the order of the run restarts them last.
 __masters_leading: "{{ lookup('quorate.kubernetes.plan', 'order.leading').get(inventory_hostname, []) }}"

@@ -183,3 +183,15 @@ __pki_renew: "{{ pki_renew | quorate.kubernetes.as_declared('pki_renew') }}"
 __pki_defaults:
   days: "{{ pki_certificate_days }}"
   key_type: "{{ pki_key_type }}"
+
+# The certificates that the host should have, as the module certificates takes them.
+__pki_definition:
+  certificates: "{{ __pki_own_certificates | map('combine', __pki_defaults) }}"
+  trust: "{{ __pki_kinds | select('in', __pki_trust) | map('extract', __pki_trust) | flatten(levels=1) | unique }}"
+  retired: "{{ __pki_paths }}"
+  pki_directory: "{{ pki_directory }}"
+  passphrase: "{{ pki_passphrase }}"
+  # The last check of a run asks only whether the host has them. A renewal would be due again at once.
+  renew: "{{ [] if __cluster_phase is defined and __cluster_phase == 'verify' else __pki_renew }}"
+  renew_only: "{{ __pki_renew_only }}"
+  renew_before_days: "{{ 0 if __cluster_phase is defined and __cluster_phase == 'verify' else pki_renew_before_days }}"

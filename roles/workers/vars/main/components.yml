@@ -7,6 +7,9 @@ __workers_unobserved_masters: "{{ cluster_topology.api.servers | dict2items | re
 # The step in the order of the run that restarts or reboots this node.
 __workers_step: "{{ lookup('quorate.kubernetes.plan', 'order.node_steps', inventory_hostname) }}"
 
+__workers_definition:
+  components: "{{ __workers_components }}"
+
 # Each component may need the ones before it.
 __workers_components: "{{ __workers_parts | flatten(levels=1) }}"
 __workers_parts:

@@ -115,10 +115,12 @@ def test_missing_result_never_means_done(name, planned, step, result):
 @pytest.mark.parametrize(
     ("result", "is_done"),
     [
-        pytest.param({"differs": "", "phase": "verify", "survey": 1}, True, id="no difference"),
-        pytest.param({"differs": "Compare the node", "phase": "verify", "survey": 1}, False, id="a difference"),
-        pytest.param({"differs": "", "phase": "apply", "survey": 1}, False, id="from before the changes"),
-        pytest.param({"differs": "", "phase": "verify", "survey": 0}, False, id="from an earlier stage of a rotation"),
+        pytest.param({"differing": [], "phase": "verify", "survey": 1}, True, id="no difference"),
+        pytest.param({"differing": ["node"], "phase": "verify", "survey": 1}, False, id="a difference"),
+        pytest.param({"differing": [], "phase": "apply", "survey": 1}, False, id="from before the changes"),
+        pytest.param(
+            {"differing": [], "phase": "verify", "survey": 0}, False, id="from an earlier stage of a rotation"
+        ),
     ],
 )
 def test_one_comparison_shows_all_steps_only_if_it_is_the_latest(result, is_done):

@@ -10,13 +10,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _run_plan
 
-CLEAN = {_host_plans.COMPARISON: {"differs": "", "survey": 1, "phase": _journal.VERIFY}}
+CLEAN = {_host_plans.COMPARISON: {"differing": [], "survey": 1, "phase": _journal.VERIFY}}
 
 
 @pytest.fixture(autouse=True)
 def _plan(tmp_path, monkeypatch):
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
-    survey = _model.Survey(number=1, hosts=["w1"], to_compare=["w1"], nodes_to_compare=["w1"])
+    survey = _model.Survey(number=1, hosts=["w1"], certificates_to_compare=["w1"], nodes_to_compare=["w1"])
     _run_plan.save(
         _model.Plan(survey=survey, changes=_model.Changes(hosts={"w1": HostPlan(certificates=True)}, verify=["w1"]))
     )

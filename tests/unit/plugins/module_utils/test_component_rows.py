@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _copies
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import COMPONENTS, ComponentRow
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _host_definition
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _expulsion_report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
@@ -57,23 +58,24 @@ def find_definitions(component: ComponentRow, variables: dict[str, Any]) -> list
     return [entry for entry in find_mappings(variables, "unit_template") if entry.get("name") == component.name]
 
 
-def list_task_files(component: ComponentRow) -> list[str]:
-    """List the files that have to compare and to start a component."""
-    role = component.role if component.role in ("etcd", "masters") else "workers"
-    paths = [f"{role}/tasks/plan.yml", f"{role}/tasks/start.yml"]
+def list_parts(component: ComponentRow) -> list[str]:
+    """List the parts of a definition that have to include a component."""
+    if component.role == "etcd":
+        return ["events" if component.name == "etcd-events" else "etcd"]
+    parts = ["control_plane" if component.role == "masters" else "node"]
     # Hosts that only run etcd have the options too.
     if component.runs_on(_component_table.list_option_variables()):
-        paths += ["etcd/tasks/plan_options.yml", "etcd/tasks/options.yml"]
-    return paths
+        parts.append("options")
+    return parts
 
 
 @each_component
-def test_the_tasks_of_its_hosts_include_it(component, role_variables):
-    for path in list_task_files(component):
-        lists = [arguments["components"] for arguments in find_mappings(_expressions.load_tasks(path), "components")]
-        used = collect_variables(lists, role_variables)
+def test_the_definition_of_its_hosts_includes_it(component, role_variables):
+    for part in list_parts(component):
+        variable = _host_definition.PARTS[part].variable
+        used = collect_variables(role_variables[variable], role_variables)
         is_included = find_definitions(component, used) if component.role else "node_standalone_components" in used
-        assert is_included, f"Add {component.name} to the list of components that roles/{path} uses."
+        assert is_included, f"Add {component.name} to the components of {variable}."
 
 
 @each_component

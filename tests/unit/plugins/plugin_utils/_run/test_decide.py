@@ -64,6 +64,8 @@ def test_survey():
     ) == {
         "has_network": True,
         "to_compare": ["e1", "m2", "w1"],
+        "binaries_to_compare": ["e1", "m2", "w1"],
+        "certificates_to_compare": ["e1", "m2", "w1"],
         "nodes": ["m2", "w1"],
         "members_to_compare": ["e1", "m2"],
         "masters_to_compare": ["m2"],
@@ -99,9 +101,10 @@ def test_survey():
         pytest.param(
             "m1",
             HostPlan(control_plane={"kube-scheduler": "restart"}),
-            ["interrupt_control_plane", "need_order"],
+            ["interrupt_controllers", "need_order"],
             id="master",
         ),
+        pytest.param("m1", HostPlan(control_plane={"kube-apiserver": "restart"}), ["need_order"], id="API server"),
         pytest.param(
             "w1",
             HostPlan(node=START, cordoned=True),
@@ -120,7 +123,7 @@ def test_survey():
         pytest.param(
             "m1",
             HostPlan(reboot="kernel"),
-            ["interrupt_etcd", "interrupt_control_plane", "stop_pods", "need_order"],
+            ["interrupt_etcd", "interrupt_controllers", "stop_pods", "need_order"],
             id="master reboots",
         ),
         pytest.param("w1", HostPlan(rebooted=True), ["resume_reboot"], id="interrupted after the reboot"),

@@ -53,14 +53,33 @@ def test_step_for_the_cluster_takes_the_first_host_that_has_answered_and_has_not
 
 def test_hosts_of_a_restart_take_turns():
     turns = _steps.plan_turns("etcd", view(order=_model.Order(join_etcd=_model.Stage(["m3", "m2"]))))
-    assert [(turn.hosts, turn.earlier, turn.title) for turn in turns] == [
-        (["m3"], [], "Join etcd on m3, 1 of 2"),
-        (["m2"], ["m3"], "Join etcd on m2, 2 of 2"),
+    assert [(turn.hosts, turn.queue, turn.title) for turn in turns] == [
+        (["m3"], ["m3", "m2"], "Join etcd on m3, 1 of 2"),
+        (["m2"], ["m3", "m2"], "Join etcd on m2, 2 of 2"),
     ]
 
 
+@pytest.mark.parametrize(
+    ("run", "expected"),
+    [
+        pytest.param({}, [("roll_api_server", ["m3"]), ("roll_api_server", ["m2"])], id="real run"),
+        pytest.param({"is_check": True}, [("preview_api_server", ["m3", "m2"])], id="check mode"),
+        pytest.param(
+            {"is_check": True, "has_after_host_hook": True},
+            [("roll_api_server_with_hooks", ["m3"]), ("roll_api_server_with_hooks", ["m2"])],
+            id="hooks keep their order in check mode",
+        ),
+    ],
+)
+def test_only_a_check_without_hooks_takes_the_api_servers_together(run, expected):
+    plan = view(order=_model.Order(restart_api_servers=_model.Stage(["m3", "m2"])))
+    turns = _steps.plan_turns("control_plane", {**plan, "run": {**plan["run"], **run}})
+    assert [(turn.step.tasks, turn.hosts) for turn in turns if turn.step.each] == expected
+
+
 def test_preview_has_the_steps_that_compare_and_only_with_plan_files():
-    survey = dataclasses.replace(SURVEY, to_compare=["w1"], nodes_to_compare=["w1"], pool_master=["m2"])
+    compared = {f"{part}_to_compare": ["w1"] for part in ("binaries", "certificates", "nodes")}
+    survey = dataclasses.replace(SURVEY, to_compare=["w1"], pool_master=["m2"], **compared)
     plan = view(survey=survey, preview=_model.Preview(CLUSTER, survey))
     assert taken(_steps.PREVIEW_HOSTS, plan) == [
         ("artifacts/fetch", "w1"),

@@ -1,0 +1,6 @@
+---
+- name: Run the hook after_host
+  ansible.builtin.import_tasks: run_hook.yml
+  vars:
+    __cluster_hook: after_host
+    hook_step: restart_nodes

@@ -1,0 +1,19 @@
+---
+- name: Check the etcd for Events
+  ansible.builtin.include_tasks: check_events.yml
+  # Check mode has not started its members.
+  when: cluster_topology.etcd_events_urls | length > 0 and not ansible_check_mode
+
+- name: Ask whether this API server is ready
+  ansible.builtin.import_tasks: ask_own_api_server.yml
+
+- name: Wait until all other API servers are ready
+  ansible.builtin.import_tasks: wait_for_others.yml
+  when: __masters_interrupts_api
+
+# On the host, plugins/module_utils/_components/_apply.py writes the unit and its files, and restarts the component.
+- name: Restart the API server
+  quorate.kubernetes.from_definition:
+    part: control_plane
+    module: components
+    only: "{{ __masters_serving }}"
