@@ -11,6 +11,7 @@
 # preview    the tasks in place of run, in check mode without these hooks. Nothing is interrupted, so all hosts take them together
 # compares   the step finds out itself what differs. So the stages preview and verify run it too, in check mode, or the tasks that this names
 # part       the part of the definition that it compares. A host takes the step only if the module compare_host finds that this part differs
+# checks     the step also checks what the definition does not show. So the stage verify runs it, even if its part does not differ
 # registers  the variable with its result, from which the plan of each host is made
 # plans      the fields of that plan which come from it
 
@@ -58,6 +59,7 @@ compare:
     unless: cluster.playbook.keeps_etcd
     compares: true
     part: etcd
+    checks: true
     registers: etcd_plan
     plans: [etcd, snapshot_timer]
   - name: Compare the member of the etcd for Events
@@ -67,6 +69,7 @@ compare:
     unless: cluster.playbook.keeps_etcd
     compares: true
     part: events
+    checks: true
     registers: etcd_events_plan
     plans: [events]
   - name: Compare the optional components

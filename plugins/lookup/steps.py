@@ -88,7 +88,7 @@ def _plan_stage(stage: str, variables: Mapping[str, Any], *, plan: _steps.Plan, 
     changed_steps = () if plan["run"]["is_check"] else _journal.read_changed_steps(host)
     turns = _steps.plan_turns(stage, plan, changed=changed_steps)
     if host and _host_plans.is_unchanged(variables, survey=plan["survey"]["number"], phase=_journal.VERIFY):
-        return [turn for turn in turns if not turn.step.plans]
+        return [turn for turn in turns if turn.step.checks or not turn.step.plans]
     return turns
 
 

@@ -184,8 +184,6 @@ def build_stand_in(
         **_stand_in.build_magic_variables(task_vars),
         "ansible_facts": _views.PartialMapping({_observation.FACT: facts["observation"]}),
         "cluster_state_directory": topology["directory"],
-        # It may be costly to look up, and only signing needs it.
-        "pki_passphrase": "",
         "cluster_topology": _views.PartialMapping(shared_topology),
     }
     evaluator = _expressions.Evaluator(action._templar, variables)

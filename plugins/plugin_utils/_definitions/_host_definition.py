@@ -90,7 +90,7 @@ class PartDefinition:
 
     def save(self) -> None:
         """Keep the part for later tasks."""
-        hooks = _cluster_topology.get_topology(self._variables)["hooks"]
+        hooks = _cluster_topology.get_topology(self._variables).get("hooks", {})
         # The preview comes before the installation of packages and certificates, on which components depend.
         is_preview = _journal.get_phase(self._variables) == _journal.PREVIEW
         if self._unsaved and HOOKS_AROUND_THE_RUN.issuperset(hooks) and not is_preview:

@@ -81,7 +81,8 @@ class StandIn:
     def __init__(
         self, action: ActionBase, variables: Mapping[str, Any], *, templates: type[_templates.Templates]
     ) -> None:
-        self._variables = {**variables, **_bind_host_entries(variables)}
+        # The passphrase may be costly to look up, and only signing needs it.
+        self._variables = {**variables, **_bind_host_entries(variables), "pki_passphrase": ""}
         self._templar = action._templar
         self._templates = templates(action, self._variables, optional=_expressions.load_all_role_variables())
 

@@ -54,6 +54,7 @@ class Step:
     preview: str = ""
     compares: bool | str = False
     part: str = ""
+    checks: bool = False
     registers: str = ""
     plans: Sequence[str] = ()
 

@@ -1,9 +1,4 @@
 ---
-- name: Check the etcd for Events
-  ansible.builtin.include_tasks: check_events.yml
-  # Check mode has not started its members.
-  when: cluster_topology.etcd_events_urls | length > 0 and not ansible_check_mode
-
 - name: Ask whether this API server is ready
   ansible.builtin.import_tasks: ask_own_api_server.yml
 

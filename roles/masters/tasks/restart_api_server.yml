@@ -1,4 +1,9 @@
 ---
+- name: Check the etcd for Events
+  ansible.builtin.include_tasks: check_events.yml
+  # Check mode has not started its members.
+  when: cluster_topology.etcd_events_urls | length > 0 and not ansible_check_mode
+
 - name: Run the hook before_host
   ansible.builtin.include_role:
     name: quorate.kubernetes.cluster

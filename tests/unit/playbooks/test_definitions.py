@@ -78,15 +78,20 @@ def test_one_rendering_serves_to_compare_plan_apply_and_verify_and_is_not_readab
         assert "PRIVATE KEY" not in text
 
 
-def test_variable_that_a_hook_sets_reaches_the_restart(built, tmp_path):
+def test_hooks_set_variables_for_the_restart_and_read_the_defaults_of_roles(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     hook = tmp_path / "hook.yml"
     hook.write_text(json.dumps([{"name": "Raise the level", "ansible.builtin.set_fact": {"level": 4}}]))
-    cluster.variables["cluster_hooks"] = {"before_host": str(hook)}
+    after = tmp_path / "after.yml"
+    after.write_text(
+        json.dumps([{"name": "Show", "ansible.builtin.debug": {"msg": "<{{ container_runtime_socket }}>"}}])
+    )
+    cluster.variables["cluster_hooks"] = {"before_host": str(hook), "after_host": str(after)}
     cluster.groups["workers"]["w0001"]["workers_kubelet_flags"] = {"v": "{{ level | default(3) }}"}
     run = cluster.playbook("site", "--limit=w0001").ok()
     (unit,) = list_sent_units(run, "kubelet")
     assert "--v=4" in unit
+    assert "</run/containerd/containerd.sock>" in run.output
 
 
 def test_restart_of_a_node_has_no_task_for_hooks_drains_and_canaries_that_it_lacks(built, tmp_path):

@@ -5,6 +5,7 @@ It needs the history of the repository. Each test continues from the state that 
 
 from __future__ import annotations
 
+import base64
 import functools
 import json
 import operator
@@ -25,6 +26,16 @@ RELEASES = {"04619ce2": "1.36", "4416c80f": "1.37", "2195d259": "1.37"}
 
 def read_default_versions(release, minor):
     return runpy.run_path(str(release / "plugins/module_utils/_component_table.py"))["versions"](minor)
+
+
+def use_default_versions(cluster, minor):
+    """Give a cluster the default versions of the release that builds it."""
+    versions = read_default_versions(cluster.collection, minor)
+    cluster.variables["cluster_version"] = versions["kubernetes"]
+    for package, version in versions.items():
+        (programs := cluster.folder / "programs" / package / version / "amd64").mkdir(parents=True, exist_ok=True)
+        for name in _component_table.build_artifact_table()[package]["files"]:
+            (programs / name).write_text(str(programs / name))
 
 
 def files(folder):
@@ -57,12 +68,7 @@ def cluster(request, tmp_path_factory):
     found.collection = releases.check_out(request.param, found.folder / "release")
     found.watch = answers_for(found.collection)
     # The defaults of the release, which this checkout has to keep without being told.
-    former = read_default_versions(found.collection, RELEASES[request.param])
-    found.variables["cluster_version"] = former["kubernetes"]
-    for package, version in former.items():
-        (programs := found.folder / "programs" / package / version / "amd64").mkdir(parents=True, exist_ok=True)
-        for name in _component_table.build_artifact_table()[package]["files"]:
-            (programs / name).write_text(str(programs / name))
+    use_default_versions(found, RELEASES[request.param])
     (remote := found.folder / "remote").mkdir()
     del found.variables["etcd_snapshot_destination"]
     found.variables |= {"cluster_remote": str(remote), "pki_passphrase": "passphrase of the team"}
@@ -94,7 +100,14 @@ def test_new_control_node_restores_the_backup_on_an_empty_master(cluster, tmp_pa
     assert cluster.playbook("site").ok().changed == []
 
 
-def test_run_changes_nothing_in_a_cluster_with_all_options(tmp_path):
+def find_published_revisions(run):
+    documents = [json.loads(given["documents"]) for _host, module, given in run.calls if module == "manifests"]
+    secrets = [one for objects in documents for one in objects if one["kind"] == "Secret"]
+    texts = [base64.b64decode(value) for secret in secrets for value in secret.get("data", {}).values()]
+    return {revision for text in texts for revision in re.findall(rb'"revision": ?"(\w+)"', text)}
+
+
+def test_run_changes_no_host_and_no_revision_in_a_cluster_with_all_options(tmp_path):
     cluster = Cluster(tmp_path)
     for name, runtime in zip(cluster.add_workers(2), ("crio", "docker")):
         cluster.groups["workers"][name]["container_runtime_name"] = runtime
@@ -111,6 +124,10 @@ def test_run_changes_nothing_in_a_cluster_with_all_options(tmp_path):
     }
     cluster.collection = releases.check_out("2195d259", tmp_path / "release")
     cluster.watch = answers_for(cluster.collection)
-    cluster.playbook("site").ok()
+    use_default_versions(cluster, "1.36")
+    revisions = find_published_revisions(cluster.playbook("site").ok())
     cluster.collection, cluster.watch = ROOT, None
-    assert cluster.playbook("site").ok().changed == []
+    run = cluster.playbook("site").ok()
+    assert {"artifacts", "certificates", "components", "timer"}.isdisjoint(module for _host, module, _ in run.calls)
+    assert len(revisions) == 1
+    assert find_published_revisions(run) == revisions

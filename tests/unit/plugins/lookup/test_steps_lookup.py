@@ -48,3 +48,9 @@ def test_last_check_finds_the_steps_with_changes_without_reading_the_journal():
     assert found("verify_steps", want="hosts") == ["w1", "m1"]
     assert (found("verify_steps", **CLEAN), found("verify_steps", host="m1")) == (["system"], ["nodes"])
     assert found("verify_steps", host="m1", ansible_check_mode=True) == []
+
+
+def test_last_check_asks_about_the_data_of_a_restarted_member_even_if_its_files_match():
+    changes = _model.Changes(hosts={"w1": HostPlan(certificates=True, etcd="restart")}, verify=["w1"])
+    _run_plan.save(_model.Plan(survey=_model.Survey(number=1, hosts=["w1"]), changes=changes))
+    assert found("verify_steps", **CLEAN) == ["plan"]
