@@ -102,13 +102,16 @@ def read_timer_commands(directory: str = ENABLED_TIMERS) -> dict[str, str]:
     enabled = sorted(path.stem for path in Path(directory).glob("*.timer") if not path.stem.endswith("@"))
     states = read_unit_states(f"{name}.timer" for name in enabled)
     running = [timer.removesuffix(".timer") for timer, state in states.items() if state.active == "active"]
-    if not running:
+    return read_service_commands(running)
+
+
+def read_service_commands(names: Sequence[str]) -> dict[str, str]:
+    """Return the property ExecStart of each service, by its name without the extension."""
+    if not names:
         return {}
     # With Id, a service without a command has a block too.
-    output = _host.run(
-        ["systemctl", "show", "--property", "Id,ExecStart", *(f"{name}.service" for name in running)]
-    ).out
-    return dict(zip(running, output.strip().split("\n\n")))
+    output = _host.run(["systemctl", "show", "--property", "Id,ExecStart", *(f"{name}.service" for name in names)]).out
+    return dict(zip(names, output.strip().split("\n\n")))
 
 
 def find_running_services(names: Sequence[str]) -> list[str]:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the timers of the control node that renew certificates and make backups.
+"""Private to quorate.kubernetes: finds and names the timers that the control node has for a cluster.
 
 A timer is known by its command, because its name is a setting, and may belong to another cluster.
 """
@@ -9,11 +9,19 @@ A timer is known by its command, because its name is a setting, and may belong t
 from __future__ import annotations
 
 import dataclasses
+import hashlib
 import os
 import re
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _units
+
+UNIT_DIRECTORY = "/etc/systemd/system"
+
+# systemd shows the arguments without quotes, so a path ends at the next option, the playbook, or the next property.
+_INVENTORY_OPTION = re.compile(
+    r" (?:--inventory[= ]|-i ?)(/.*?)(?= --?[a-z]| quorate\.| /\S+\.ya?ml(?: |$)| ;|$)", re.M
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -44,14 +52,66 @@ def select_timers(commands: Mapping[str, str], sources: Sequence[str]) -> Timers
     return Timers(renewal=select("renew_certificates"), backup=select("backup"))
 
 
+def choose_name(name: str, *, service: str, sources: Sequence[str], directory: str) -> str:
+    """Return the name of a timer of this cluster. It is C(name), unless a timer of another cluster has that.
+
+    Args:
+        name: the name in the inventory.
+        service: the content that its service unit will get.
+        sources: the inventory of this run.
+        directory: the cluster directory.
+    """
+    unique_name = f"{name}-{_build_suffix(directory)}"
+    if _is_installed(unique_name):
+        return unique_name
+    if not _is_installed(name):
+        return name
+    command = _units.read_service_commands([name])[name]
+    # A template of the user may name no inventory. Then a cluster without such a template is not its owner.
+    hides_inventory = not _list_inventories(command) and not _list_inventories(service.replace('"', ""))
+    return name if hides_inventory or _uses_inventory(command, sources) else unique_name
+
+
+def _is_installed(name: str) -> bool:
+    """A stopped or disabled timer counts too, because its owner may start it again."""
+    return os.path.exists(f"{UNIT_DIRECTORY}/{name}.service")
+
+
+def _build_suffix(directory: str) -> str:
+    """Return a word of the cluster directory for people, and its digest. Installed timers depend on this result."""
+    path = os.path.realpath(directory)
+    word = os.path.basename(path.removesuffix("/inventory"))
+    digest = hashlib.sha256(os.fsencode(path)).hexdigest()[:6]
+    return "-".join([*re.findall(r"[A-Za-z0-9]+", word[:30]), digest])
+
+
+def _list_inventories(command: str) -> list[str]:
+    return _INVENTORY_OPTION.findall(command)
+
+
 def _uses_inventory(command: str, sources: Sequence[str]) -> bool:
-    """Whether a command has the inventory of this run. One may name a directory, and the other a file in it."""
-    # Further sources are often shared by several clusters, so each one has to be there.
-    patterns = [
-        rf"[= ]({re.escape(path)}(/[^/ ]*)?|{re.escape(os.path.dirname(path))}/?) "
-        for path in map(os.path.abspath, sources)
-    ]
-    return bool(patterns) and all(re.search(pattern, command) for pattern in patterns)
+    """Whether a command has the inventory of this run. Either of them may have further sources."""
+    theirs = [_resolve(path) for path in _list_inventories(command)]
+    ours = [_resolve(path) for path in sources]
+    # One common source proves nothing, because clusters often share one.
+    return _includes(theirs, ours) or _includes(ours, theirs)
+
+
+def _resolve(source: str) -> str:
+    """Follow links to directories. A link to a file stays, because its directory makes it another cluster."""
+    if os.path.isdir(source):
+        return os.path.realpath(source)
+    directory, name = os.path.split(os.path.abspath(source))
+    return os.path.join(os.path.realpath(directory), name)
+
+
+def _includes(sources: Sequence[str], wanted: Sequence[str]) -> bool:
+    """Whether all wanted sources are there. One side may name a directory, and the other a file in it."""
+
+    def is_included(path: str) -> bool:
+        return any(source in (path, os.path.dirname(path)) or os.path.dirname(source) == path for source in sources)
+
+    return bool(wanted) and all(map(is_included, wanted))
 
 
 def describe_renewal(timer: str | None, *, remedy: str) -> str:

@@ -35,7 +35,7 @@ argument_specs:
         default: Tue 10:00
       drill_unit:
         description:
-          - Name of the service and the timer. Each cluster of a control node needs its own.
+          - Name of the service and the timer. If another cluster has this name, a suffix is added.
         type: str
         default: quorate-drill
       drill_user:

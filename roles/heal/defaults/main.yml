@@ -22,7 +22,7 @@ heal_watcher_timer_template: watcher.timer.j2
 # Every user of the control node can read them, so do not put secrets here.
 heal_watcher_arguments: []
 
-# Name of the units of the watcher. If one control node watches several clusters, each needs its own name.
+# Name of the units of the watcher. If another cluster has this name, a suffix is added.
 heal_watcher_unit: quorate-watch
 
 # User that runs the watcher, with access to the SSH keys and the inventory. By default the user who installs it.

@@ -71,7 +71,7 @@ argument_specs:
         default: []
       heal_watcher_unit:
         description:
-          - Name of the units of the watcher. If one control node watches several clusters, each needs its own name.
+          - Name of the units of the watcher. If another cluster has this name, a suffix is added.
         type: str
         default: quorate-watch
       heal_watcher_user:

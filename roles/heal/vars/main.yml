@@ -25,3 +25,8 @@ __heal_command: >-
   {{ __heal_inventories + ['--extra-vars=heal_mode=patient']
   + heal_watcher_arguments | quorate.kubernetes.as_list + ['quorate.kubernetes.heal'] }}
 __heal_inventories: "{{ ansible_inventory_sources | map('regex_replace', '^', '--inventory=') | list }}"
+
+__heal_watcher_service: "{{ lookup('ansible.builtin.template', heal_watcher_unit_template) }}"
+__heal_watcher_name: >-
+  {{ lookup('quorate.kubernetes.timer_name', heal_watcher_unit,
+  service=__heal_watcher_service, sources=ansible_inventory_sources, directory=cluster_topology.directory) }}

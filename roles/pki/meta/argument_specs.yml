@@ -49,7 +49,7 @@ argument_specs:
         default: weekly
       pki_renewal_unit:
         description:
-          - Name of the units of the timer. If one control node serves several clusters, each needs its own name.
+          - Name of the units of the timer. If another cluster has this name, a suffix is added.
         type: str
         default: quorate-renew
       pki_renewal_user:
@@ -91,7 +91,7 @@ argument_specs:
         default: daily
       pki_backup_unit:
         description:
-          - Name of the units of this timer. If one control node serves several clusters, each needs its own name.
+          - Name of the units of this timer. If another cluster has this name, a suffix is added.
         type: str
         default: quorate-backup
       pki_backup_user:

@@ -15,9 +15,15 @@
 
 - name: Install or remove the timer
   quorate.kubernetes.timer:
-    name: "{{ __pki_timer.unit }}"
-    service: "{{ lookup('ansible.builtin.template', __pki_timer.unit_template) }}"
+    name: "{{ __pki_timer_name }}"
+    service: "{{ __pki_timer_service }}"
     timer: "{{ lookup('ansible.builtin.template', __pki_timer.timer_template) }}"
     # The record of managed units is for hosts of the cluster only.
     record: false
     state: "{{ 'started' if __pki_timer.installed | bool else 'absent' }}"
+
+- name: Note that the timer has another name
+  quorate.kubernetes.summary:
+    next: ["use the name {{ __pki_timer_name }} with systemctl and journalctl. When it was installed, another inventory had {{ __pki_timer.unit }}."]
+    state: noted
+  when: __pki_timer.installed | bool and __pki_timer_name != __pki_timer.unit

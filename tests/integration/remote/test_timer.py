@@ -198,3 +198,22 @@ def test_drill_timer_has_the_arguments_of_the_backup_timer(project):
         line for line in (project / "quorate-drill.service").read_text().splitlines() if line.startswith("ExecStart=")
     ]
     assert shlex.split(command.replace("%%", "%"))[-3:] == [*ARGUMENTS, "quorate.kubernetes.drill"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("playbook", "name"), [("schedule_drill", "quorate-drill"), ("watch_etcd", "quorate-watch")])
+def test_timer_of_another_cluster_is_not_replaced(project, playbook, name):
+    timers = project / "collections/ansible_collections/quorate/kubernetes/plugins/plugin_utils/_report/_timers.py"
+    timers.write_text(timers.read_text().replace("/etc/systemd/system", str(project)))
+    other = (
+        "ExecStart={ path=/bin/x ; argv[]=/bin/x --inventory=/srv/other/hosts.yml quorate.kubernetes.drill ; pid=0 }"
+    )
+    (project / f"{name}.service").write_text(other)
+    (project / "bin/systemctl").write_text(f"#!/bin/sh\ncat {project}/$4\n")
+    (project / "bin/systemctl").chmod(0o700)
+    code, output = schedule(project, playbook, pki_timer_check=False)
+    assert code == 0, output
+    [own] = project.glob(f"{name}-*.service")
+    assert (project / f"{name}.service").read_text() == other
+    assert f"--inventory={project}/inventory/hosts.json" in own.read_text()
+    assert f"use the name {own.stem} " in output

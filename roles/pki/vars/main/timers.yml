@@ -23,6 +23,11 @@ __pki_backup_timer:
   failure_unit: "{{ pki_backup_failure_unit }}"
   command: "{{ __pki_inventories + pki_backup_arguments | quorate.kubernetes.as_list + ['quorate.kubernetes.backup'] }}"
 
+__pki_timer_service: "{{ lookup('ansible.builtin.template', __pki_timer.unit_template) }}"
+__pki_timer_name: >-
+  {{ lookup('quorate.kubernetes.timer_name', __pki_timer.unit,
+  service=__pki_timer_service, sources=ansible_inventory_sources, directory=cluster_topology.directory) }}
+
 # Templates of users may read it.
 __pki_renewal_command: "{{ __pki_inventories + pki_renewal_arguments | quorate.kubernetes.as_list + ['quorate.kubernetes.renew_certificates'] }}"
 
