@@ -43,13 +43,14 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "days": {"type": "int", "default": 3650},
     "passphrase": {"type": "str", "default": "", "no_log": True},
     "pki_directory": {"type": "path", "required": True},
+    "self_signed": {"type": "bool", "default": False},
     "stage": {"type": "str", "choices": [*_rotation.STAGES, END], "required": True},
     "token_seconds": {"type": "float", "default": 3700, "no_log": False},
 }
 
 NOT_CROSS_SIGNED = (
     "The new CA is not used yet, because the old Kubernetes CA has not signed it: it is not allowed to sign CAs, "
-    "or its key is not here. Clients that trust only the old CA would reject the API servers. Restart all "
+    "both have the same name, or its key is not here. Clients that trust only the old CA would reject the API servers. Restart all "
     "workloads that use the API, write new kubeconfigs for all users, and run this playbook again with -e "
     "rotate_ignore_outdated_clients=true"
 )
@@ -80,7 +81,12 @@ class ActionModule(_base.LocalAction):
         settings = _authority_apply.AuthoritySettings(
             passphrase=arguments["passphrase"], days=arguments["days"], key_type=arguments["key_type"]
         )
-        rotation = _rotation.Rotation(store, settings, expired=_find_unrenewable_cas(store, observed.values()))
+        rotation = _rotation.Rotation(
+            store,
+            settings,
+            expired=_find_unrenewable_cas(store, observed.values()),
+            self_signed=arguments["self_signed"],
+        )
 
         stage = arguments["stage"]
         names = _select_existing(store, arguments["names"])
@@ -88,8 +94,10 @@ class ActionModule(_base.LocalAction):
         repair = _rotation_repair.plan(rotation, cut_off)
         if arguments["everything"] and stage == _rotation.ADD:
             _refuse_partial_rotation(store, names, begun={*rotation.select_begun(names), *repair.steps})
-        self._apply_repair(repair, accept_downtime=arguments["accept_downtime"])
         unrepaired = [name for name in names if name not in repair.steps]
+        if stage == _rotation.ADD and (waiting := rotation.select_waiting(unrepaired)):
+            return self._request_certificates(rotation, waiting)
+        self._apply_repair(repair, accept_downtime=arguments["accept_downtime"])
         due = rotation.select_finished(names) if stage == END else rotation.select_due(unrepaired, stage)
 
         # The stage add takes nothing away from a host.
@@ -129,10 +137,7 @@ class ActionModule(_base.LocalAction):
                 due = [name for name in due if name != _rotation.SERVICE_ACCOUNT]
 
         plan = [step.description for step in repair.steps.values()]
-        if self._task.check_mode:
-            plan += _preview_stage(rotation, stage, names=names, due=due, expired=expired)
-        else:
-            plan += [step.description for step in rotation.carry_out(due, stage)]
+        plan += self._apply_stage(rotation, stage, names=names, due=due, expired=expired)
         result = {
             "changed": bool(plan),
             "rotated": due,
@@ -144,6 +149,35 @@ class ActionModule(_base.LocalAction):
             "diff": _diff.format_plan(plan),
         }
         return _complete_result(result, behind, repair.warnings + warnings)
+
+    def _apply_stage(
+        self, rotation: _rotation.Rotation, stage: str, *, names: list[str], due: list[str], expired: list[str]
+    ) -> list[str]:
+        if self._task.check_mode:
+            return _preview_stage(rotation, stage, names=names, due=due, expired=expired)
+        return [step.description for step in rotation.carry_out(due, stage)]
+
+    def _request_certificates(self, rotation: _rotation.Rotation, waiting: list[str]) -> dict[str, Any]:
+        """Write only the signing requests. Nothing else begins or stops, so that the same command can do all of it later."""
+        message = rotation.explain_waiting(waiting)
+        if self._task.check_mode:
+            steps = rotation.plan_requests(waiting)
+            message = f"A real run writes the missing signing requests, and stops here. {message}"
+        else:
+            steps = rotation.write_requests(waiting)
+        plan = [step.description for step in steps]
+        return {
+            "changed": bool(plan),
+            "rotated": [],
+            "expired": [],
+            "downtime": False,
+            "postponed": "",
+            "waiting": message,
+            "next": dict.fromkeys(waiting, _rotation.ADD),
+            "behind": {},
+            "plan": plan,
+            "diff": _diff.format_plan(plan),
+        }
 
     def _apply_repair(self, repair: _rotation_repair.RepairPlan, *, accept_downtime: bool) -> None:
         """Carry out the repair of an earlier rotation."""

@@ -84,6 +84,12 @@ options:
       - Directory of the CAs on the control node.
     type: path
     required: true
+  self_signed:
+    description:
+      - With O(stage=add), let a self-signed CA replace an intermediate one.
+      - Without it, the module writes C(next.key) and C(next.csr) for such a CA, and begins no rotation until C(next.crt) is there. See RV(waiting).
+    type: bool
+    default: false
   stage:
     description:
       - V(add) creates the new one, which is then accepted beside the old one. Put your own authority there first as C(next.crt) and C(next.key).
@@ -153,6 +159,10 @@ next:
 postponed:
   description: Why the old key for tokens is still accepted, and what to do. Otherwise empty.
   returned: success
+  type: str
+waiting:
+  description: Which signing requests an issuer has to sign before the rotation can begin.
+  returned: if an intermediate CA lacks its next certificate
   type: str
 plan:
   description: The steps in words. Do not parse them.

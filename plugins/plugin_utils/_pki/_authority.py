@@ -33,6 +33,7 @@ TRUSTED = "trusted.crt"
 FORMER = "former.crt"
 NEXT_CERTIFICATE = "next.crt"
 NEXT_KEY = "next.key"
+NEXT_REQUEST = "next.csr"
 FORMER_KEY = "former.key"
 EXTERNAL_SIGNER = "sign"
 """An executable in the directory of a CA that signs instead of its key, so that the key can be kept elsewhere."""
@@ -169,7 +170,7 @@ class AuthorityStore:
         OpenSSL needs the root, because it does not accept an intermediate as the end of a chain.
         """
         certificates = self.read_certificates(f"{authority}/{CERTIFICATE}")
-        ancestors = _select_ancestors(certificates)
+        ancestors = self.read_ancestors(authority)
         # Hosts have to know the ancestors of the next CA before it signs.
         ancestors += _select_ancestors(self.read_certificates(f"{authority}/{NEXT_CERTIFICATE}"))
         # Sorted, so that pods do not get another bundle if only the order of the trusted certificates changes.
@@ -179,7 +180,11 @@ class AuthorityStore:
     def has_root(self, authority: str) -> bool:
         """Return whether the root certificate of the chain is available."""
         entries = [*self.read_trusted_certificates(authority), *self.read_certificates(f"{authority}/{CERTIFICATE}")]
-        return any(entry.subject == entry.issuer for entry in entries)
+        return any(map(_x509.is_root, entries))
+
+    def read_ancestors(self, authority: str) -> list[x509.Certificate]:
+        """Return the certificates above the signing one. There are none for a self-signed CA."""
+        return _select_ancestors(self.read_certificates(f"{authority}/{CERTIFICATE}"))
 
     def read_known(self, authority: str) -> list[x509.Certificate]:
         """Return all certificates of the CA, former ones included. The current signing certificate comes first."""
@@ -416,7 +421,7 @@ def _select_intermediates(chain: Sequence[x509.Certificate]) -> list[x509.Certif
 
     The other side already has the root.
     """
-    return [entry for entry in chain if entry.subject != entry.issuer]
+    return [entry for entry in chain if not _x509.is_root(entry)]
 
 
 def _has_expired(certificate: x509.Certificate) -> bool:

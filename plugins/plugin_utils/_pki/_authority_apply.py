@@ -139,8 +139,10 @@ class AuthorityMaker:
                 raise _authority.AuthorityError(
                     f"{_authority.TRUSTED} in {directory} trusts none of the certificates in "
                     f"{_authority.CERTIFICATE}, so hosts would refuse what it signs. "
-                    f"Put them, or their root, into {_authority.TRUSTED}, or remove that file to have it made."
+                    f"Add the first certificate of {_authority.CERTIFICATE} to {_authority.TRUSTED}. "
+                    "Do not add a root CA, because every certificate below it could then log in."
                 )
+            warnings += self._check_trusted_ancestors(authority)
         return warnings
 
     # --- planning
@@ -153,6 +155,16 @@ class AuthorityMaker:
                 f"CAs would be valid for {self._settings.days} days. Nothing was created. "
                 f"Choose a number from {shortest} to {longest}."
             )
+
+    def _check_trusted_ancestors(self, authority: str) -> list[str]:
+        trusted = self._store.read_trusted_certificates(authority)
+        return [
+            f"{self._store.path(authority)}/{_authority.TRUSTED} has {ancestor.subject.rfc4514_string()}, which is "
+            f"above the CA {authority}. So every certificate below it can log in, also after a rotation. "
+            f"Replace it there with the first certificate of {_authority.CERTIFICATE}, and run site."
+            for ancestor in self._store.read_ancestors(authority)
+            if ancestor in trusted
+        ]
 
     def _plan_directories(self) -> list[AuthorityStep]:
         secret_directories = [os.path.dirname(name) for name in SECRETS]
@@ -252,15 +264,24 @@ class AuthorityMaker:
         self, authority: str, *, key_name: str = _authority.KEY, certificate_name: str = _authority.CERTIFICATE
     ) -> None:
         """Create the certificate of a CA for its key."""
-        key = self._store.read_key(f"{authority}/{key_name}")
-        if key is None:
-            raise _authority.AuthorityError(f"The key {self._store.path(authority)}/{key_name} vanished. Run again.")
-        # The name is unique, so that a rotated CA cannot be confused with the old one.
-        key_digest = _x509.hash_public_key(key.public_key())
-        name = f"{authority.replace('_', '-')}-ca-{key_digest[:8]}"
+        key = self._read_made_key(f"{authority}/{key_name}")
+        name = _build_common_name(authority, key)
         now = datetime.datetime.now(tz=datetime.timezone.utc)
         certificate = _x509.make_authority(name, key, days=self._settings.days, now=now)
         self.write(f"{authority}/{certificate_name}", _x509.dump_bundle([certificate]).encode())
+
+    def make_next_request(self, authority: str) -> None:
+        """Create the signing request for the next key of an intermediate CA."""
+        key = self._read_made_key(f"{authority}/{_authority.NEXT_KEY}")
+        current = self._store.read_certificates(f"{authority}/{_authority.CERTIFICATE}")[0]
+        request = _x509.make_authority_request(_build_common_name(authority, key), key, predecessor=current)
+        self.write(f"{authority}/{_authority.NEXT_REQUEST}", request)
+
+    def _read_made_key(self, name: str) -> _x509.PrivateKey:
+        key = self._store.read_key(name)
+        if key is None:
+            raise _authority.AuthorityError(f"The key {self._store.path(name)} vanished. Run again.")
+        return key
 
     def _make_trusted(self, authority: str) -> None:
         self.write(f"{authority}/{_authority.TRUSTED}", self._store.read_trusted(authority).encode())
@@ -278,9 +299,7 @@ class AuthorityMaker:
         self.write(_authority.SIGNING_KEY, _x509.dump_private_key(key, self._settings.passphrase))
 
     def _make_signing_trusted(self) -> None:
-        key = self._store.read_key(_authority.SIGNING_KEY)
-        if key is None:
-            raise _authority.AuthorityError(f"The key {self._store.path(_authority.SIGNING_KEY)} vanished. Run again.")
+        key = self._read_made_key(_authority.SIGNING_KEY)
         self.write(_authority.SIGNING_TRUSTED, _x509.dump_public_key(key.public_key()).encode())
 
     def _make_encryption_keys(self) -> None:
@@ -299,6 +318,11 @@ class AuthorityMaker:
         key = self._store.read_key(name)
         if key is not None:
             self.write(name, _x509.dump_private_key(key, self._settings.passphrase))
+
+
+def _build_common_name(authority: str, key: _x509.PrivateKey) -> str:
+    """The name is unique, so that a rotated CA cannot be confused with the old one."""
+    return f"{authority.replace('_', '-')}-ca-{_x509.hash_public_key(key.public_key())[:8]}"
 
 
 def _build_directory_step(path: str) -> AuthorityStep:

@@ -14,6 +14,9 @@ lists what is being rotated until all hosts have applied the last stage. So no o
 If a CA has expired, hosts trust nothing that it signed. There is no old state that works and has to be kept, so C(add)
 also uses the new one.
 
+Only its issuer can replace an intermediate CA. So its rotation waits before C(add): it writes C(next.key) and C(next.csr),
+and begins once the user has provided C(next.crt).
+
 A pool has only one token at a time. So the token key has no stage C(use), and C(drop) switches to the new one. By then
 no old CA or key of the same rotation can read the new tokens.
 """
@@ -44,6 +47,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority
     KEY,
     NEXT_CERTIFICATE,
     NEXT_KEY,
+    NEXT_REQUEST,
     NEXT_SIGNING_KEY,
     NEXT_TOKEN_KEY,
     PROGRESS_FILE,
@@ -90,8 +94,14 @@ class Rotation:
         settings: _authority_apply.AuthoritySettings,
         *,
         expired: Collection[str] = (),
+        self_signed: bool = False,
     ) -> None:
-        """Nothing is read yet. C(expired) names CAs that count as expired although their certificates are valid."""
+        """Nothing is read yet.
+
+        C(expired) names CAs that count as expired although their certificates are valid. With C(self_signed), a
+        self-signed CA may replace an intermediate one.
+        """
+        self._self_signed = self_signed
         self._store = store
         self._expired = expired
         self._maker = _authority_apply.AuthorityMaker(store, settings)
@@ -163,6 +173,42 @@ class Rotation:
                 step.do()
         self._store.forget()
         return steps
+
+    def select_waiting(self, names: Collection[str]) -> list[str]:
+        """Return the intermediate CAs whose rotation cannot begin before their issuer has signed the next one."""
+        return [name for name in self.select_due(names, ADD) if self._needs_issuer(name)]
+
+    def plan_requests(self, authorities: Collection[str]) -> list[AuthorityStep]:
+        """Return the steps that create the next keys and their signing requests. A request that was sent stays valid."""
+        steps = []
+        for authority in authorities:
+            steps += self._plan_next_key(authority)
+            if not self._has_request(authority):
+                make = partial(self._maker.make_next_request, authority)
+                steps.append(self._build_step("make", f"{authority}/{NEXT_REQUEST}", make))
+        return steps
+
+    def write_requests(self, authorities: Collection[str]) -> list[AuthorityStep]:
+        """Carry out the steps of L(plan_requests), and return them."""
+        with _local.hold_lock(self._store.path(_authority_apply.LOCK)):
+            steps = self.plan_requests(authorities)
+            for step in steps:
+                step.do()
+        return steps
+
+    def explain_waiting(self, authorities: Collection[str]) -> str:
+        """Say who has to sign which request, and how to go on."""
+        heading = "The rotation has not begun, because an intermediate CA needs its next certificate from its issuer."
+        tasks = [
+            f"{name}: have {self._describe_issuer(name)} sign {self._store.path(name)}/{NEXT_REQUEST}, "
+            f"and save the certificate beside it as {NEXT_CERTIFICATE}."
+            for name in authorities
+        ]
+        advice = (
+            "Then run the same command again. To leave that issuer for a self-signed CA, add "
+            "-e rotate_to_self_signed=true. To replace only other CAs, run rotate_ca with rotate_only."
+        )
+        return "\n".join([heading, *tasks, advice])
 
     def end(self, names: Collection[str]) -> None:
         """Note that all hosts have applied the last stage. Rotations that are not finished stay as they are."""
@@ -254,27 +300,78 @@ class Rotation:
         signing = self._read_certificates(authority, CERTIFICATE)[:1]
         return [entry for entry in self._read_certificates(authority, FORMER) if entry not in signing]
 
-    def _plan_add_ca(self, authority: str) -> list[AuthorityStep]:
+    def _is_intermediate(self, authority: str) -> bool:
+        return not all(map(_x509.is_root, self._read_certificates(authority, CERTIFICATE)[:1]))
+
+    def _describe_issuer(self, authority: str) -> str:
+        return self._read_certificates(authority, CERTIFICATE)[0].issuer.rfc4514_string()
+
+    def _needs_issuer(self, name: str) -> bool:
+        if self._self_signed or name not in _model.ALL_AUTHORITIES:
+            return False
+        # The next key of an external signer must not be created here.
+        if self._store.find_external_signer(name) or self._read_certificates(name, NEXT_CERTIFICATE):
+            return False
+        return self._is_intermediate(name)
+
+    def _has_request(self, authority: str) -> bool:
+        """Return whether there is a signing request for the next key."""
+        key = self._store.read_key(f"{authority}/{NEXT_KEY}")
+        content = self._store.read(f"{authority}/{NEXT_REQUEST}") or b""
+        try:
+            request = _x509.read_request(content.decode(errors="replace"))
+        except _x509.X509Error:
+            return False
+        return key is not None and key.public_key() == request.public_key()
+
+    def _plan_next_key(self, authority: str) -> list[AuthorityStep]:
         key = f"{authority}/{NEXT_KEY}"
+        if os.path.exists(self._store.path(key)):
+            return []
+        return [self._build_step("make", key, partial(self._maker.make_key, key))]
+
+    def _plan_add_ca(self, authority: str) -> list[AuthorityStep]:
         certificate = f"{authority}/{NEXT_CERTIFICATE}"
-        steps = []
-        if self._read_certificates(authority, NEXT_CERTIFICATE):
+        new_ca = "the new CA"
+        if provided := self._read_certificates(authority, NEXT_CERTIFICATE):
             self._check_next_ca(authority)
+            steps = self._plan_next_chain(authority)
+            issuer = "itself" if _x509.is_root(provided[0]) else provided[0].issuer.rfc4514_string()
+            new_ca += f" {provided[0].subject.rfc4514_string()}, signed by {issuer},"
         elif signer := self._store.find_external_signer(authority):
             raise _authority.AuthorityError(
                 f"The CA {authority} uses the external signer {signer}, so its key is not here. Nothing was changed. "
                 "Create the new CA where the key is, and put its certificate here as "
                 f"{self._store.path(certificate)}. To replace only other CAs, name them with rotate_only."
             )
+        elif self._needs_issuer(authority):
+            raise _authority.AuthorityError(self.explain_waiting([authority]))
         else:
-            # You can provide your own key and certificate under these names.
-            if not os.path.exists(self._store.path(key)):
-                steps.append(self._build_step("make", key, partial(self._maker.make_key, key)))
+            verb = "make"
+            if self._is_intermediate(authority):
+                verb = f"leave {self._describe_issuer(authority)} for the self-signed CA"
             make = partial(self._maker.make_authority, authority, key_name=NEXT_KEY, certificate_name=NEXT_CERTIFICATE)
-            steps.append(self._build_step("make", certificate, make))
+            steps = [*self._plan_next_key(authority), self._build_step(verb, certificate, make)]
+        trust = partial(self._trust_next_ca, authority)
+        return [*steps, self._build_step(f"add {new_ca} to", f"{authority}/{TRUSTED}", trust)]
+
+    def _plan_next_chain(self, authority: str) -> list[AuthorityStep]:
+        """Append the certificates above the next CA, if the current CA has them. Issuers often return only one."""
+        name = f"{authority}/{NEXT_CERTIFICATE}"
+        provided = self._store.read_certificates(name)
+        candidates = [*provided[1:], *self._store.read_ancestors(authority)]
+        ancestors = _x509.find_ancestors(provided[0], candidates)
+        top = [provided[0], *ancestors][-1]
+        if authority == "kubernetes" and not _x509.is_root(top) and self._store.has_root(authority):
+            raise _authority.AuthorityError(
+                f"{self._store.path(name)} lacks the certificate of {top.issuer.rfc4514_string()}. Nothing was changed. "
+                "Append the chain up to the root, because haproxy needs it to verify the API servers."
+            )
+        missing = [entry for entry in ancestors if entry not in provided]
+        if not missing:
+            return []
         return [
-            *steps,
-            self._build_step("add the new CA to", f"{authority}/{TRUSTED}", partial(self._trust_next_ca, authority)),
+            self._build_step("append the chain to", name, partial(self._write_certificates, name, provided + missing))
         ]
 
     def _check_next_ca(self, authority: str) -> None:
@@ -350,6 +447,9 @@ class Rotation:
         new_ca, *provided = self._read_certificates(authority, NEXT_CERTIFICATE)
         if self.has_expired(authority):
             return None
+        # Components send no certificate whose subject is also its issuer. With the same key, they need none.
+        if new_ca.subject == old_ca.subject and new_ca.public_key() != old_ca.public_key():
+            return None
         if self._store.find_external_signer(authority) or self._store.is_without_key(authority):
             # The owner of the key may have put the cross-signed certificate into next.crt.
             for certificate in provided:
@@ -369,7 +469,7 @@ class Rotation:
             if current_key:
                 self._maker.write(f"{authority}/{FORMER_KEY}", self._store.read(f"{authority}/{KEY}") or b"")
             self._maker.write(f"{authority}/{KEY}", next_key)
-        for name in (NEXT_KEY, NEXT_CERTIFICATE):
+        for name in (NEXT_REQUEST, NEXT_KEY, NEXT_CERTIFICATE):
             _local.remove(self._store.path(f"{authority}/{name}"))
         self._store.forget()
 

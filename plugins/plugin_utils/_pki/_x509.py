@@ -207,6 +207,22 @@ def is_issued_by(certificate: x509.Certificate, authority: x509.Certificate) -> 
     return True
 
 
+def is_root(certificate: x509.Certificate) -> bool:
+    """Return whether the certificate is its own issuer."""
+    return certificate.subject == certificate.issuer
+
+
+def find_ancestors(certificate: x509.Certificate, candidates: Sequence[x509.Certificate]) -> list[x509.Certificate]:
+    """Return the issuer of a certificate, its issuer, and so on, as far as they are among the candidates."""
+    chain = [certificate]
+    while not is_root(chain[-1]):
+        issuers = [entry for entry in candidates if entry not in chain and is_issued_by(chain[-1], entry)]
+        if not issuers:
+            break
+        chain.append(issuers[0])
+    return chain[1:]
+
+
 def is_ca(certificate: x509.Certificate) -> bool:
     """Return whether the certificate is that of a CA."""
     try:
@@ -292,6 +308,20 @@ def make_authority(common_name: str, key: PrivateKey, *, days: int, now: datetim
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=1), critical=True)
     builder = builder.add_extension(_build_key_usage(signs_certificates=True), critical=True)
     return builder.sign(key, _choose_hash(key))
+
+
+def make_authority_request(common_name: str, key: PrivateKey, *, predecessor: x509.Certificate) -> bytes:
+    """Create the signing request of an intermediate CA, as PEM.
+
+    Apart from the common name, it has the subject of its predecessor, because a root often accepts no other.
+    """
+    attributes = [attribute for attribute in predecessor.subject if attribute.oid != NameOID.COMMON_NAME]
+    attributes.append(x509.NameAttribute(NameOID.COMMON_NAME, common_name))
+    builder = x509.CertificateSigningRequestBuilder(x509.Name(attributes))
+    path_length = 1 if may_sign_authorities(predecessor) else 0
+    builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=path_length), critical=True)
+    builder = builder.add_extension(_build_key_usage(signs_certificates=True), critical=True)
+    return builder.sign(key, _choose_hash(key)).public_bytes(serialization.Encoding.PEM)
 
 
 def may_sign_authorities(certificate: x509.Certificate) -> bool:

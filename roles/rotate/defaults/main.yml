@@ -18,6 +18,9 @@ rotate_ignore_kubeadm_files: false
 # Whether etcd and all API servers may restart together, if they still run with a CA that a rotation has dropped.
 rotate_accept_downtime: false
 
+# Whether a self-signed CA may replace an intermediate CA. Otherwise the run writes a signing request for its issuer, and stops.
+rotate_to_self_signed: false
+
 # The passphrases that the playbook rotate_passphrases replaces by those of the inventory.
 rotate_former_passphrases: []
 

@@ -54,6 +54,11 @@ argument_specs:
           - This is needed only if the key of the former etcd CA is not in the PKI directory.
         type: bool
         default: false
+      rotate_to_self_signed:
+        description:
+          - Whether a self-signed CA may replace an intermediate CA. Otherwise the run writes a signing request for its issuer, and stops.
+        type: bool
+        default: false
       rotate_former_passphrases:
         description:
           - The former values of C(pki_passphrase) and C(pki_archive_passphrase), for the playbook C(rotate_passphrases). No other playbook uses them.

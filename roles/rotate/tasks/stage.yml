@@ -8,6 +8,7 @@
     passphrase: "{{ rotate_pki_passphrase }}"
     allow_workspace: "{{ pki_allow_workspace | default(false) }}"
     everything: "{{ __rotate_everything }}"
+    self_signed: "{{ rotate_to_self_signed }}"
   # It only reads: the next tasks stop programs before the CAs change.
   check_mode: true
   changed_when: false
@@ -49,6 +50,7 @@
     accept_downtime: "{{ rotate_accept_downtime }}"
     ignore_outdated_clients: "{{ rotate_ignore_outdated_clients }}"
     everything: "{{ __rotate_everything }}"
+    self_signed: "{{ rotate_to_self_signed }}"
     token_seconds: "{{ rotate_token_seconds }}"
     pki_directory: "{{ rotate_pki_directory }}"
     passphrase: "{{ rotate_pki_passphrase }}"
@@ -58,3 +60,11 @@
   # One result for all hosts.
   run_once: true
   register: rotate_stage
+
+# The module does not fail by itself, because its first call has to let the second one write the requests.
+- name: Stop until the issuer has signed the next intermediate CA
+  ansible.builtin.fail:
+    msg: "{{ rotate_stage.waiting }}"
+  # One result for all hosts.
+  run_once: true
+  when: rotate_stage.waiting is defined

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _rotation,
     _x509,
 )
+from tests.company_root import CompanyRoot
 from tests.unit.plugins.plugin_utils._pki.hosts import SETTINGS, Hosts
 
 
@@ -121,6 +122,54 @@ def test_copy_with_other_cas_is_refused_before_anything_stops(cluster: Cluster, 
     for check_mode in (True, False):
         assert words in cluster.act("add", name, check_mode=check_mode)["msg"]
     assert cluster.files() == before
+
+
+@pytest.fixture
+def root(cluster: Cluster, tmp_path: Path) -> CompanyRoot:
+    company = CompanyRoot(tmp_path)
+    company.certify(cluster.directory / "etcd")
+    cluster.hosts.apply()
+    return company
+
+
+def test_rotation_of_everything_waits_for_the_next_intermediate(cluster: Cluster, root: CompanyRoot) -> None:
+    def add(check_mode: bool = False) -> dict[str, Any]:
+        return cluster.run("add", *_rotation.ALL_NAMES, check_mode=check_mode, arguments={"everything": True})
+
+    etcd = cluster.directory / "etcd"
+    before = cluster.files()
+    preview = add(check_mode=True)
+    assert "CN=example-root" in preview["waiting"]
+    assert cluster.files() == before
+    assert add()["plan"] == preview["plan"]
+    assert {path for path, _content in cluster.files().items() - before.items()} == {
+        etcd / "next.key",
+        etcd / "next.csr",
+    }
+    again = add()
+    assert (again["changed"], "waiting" in again) == (False, True)
+    (etcd / "next.crt").write_text(root.sign((etcd / "next.csr").read_text()))
+    begun = add()
+    assert "waiting" not in begun
+    assert {"etcd", "kubernetes", "encryption"} <= set(begun["rotated"])
+
+
+@pytest.mark.usefixtures("root")
+def test_nothing_is_stopped_for_an_expired_intermediate_that_waits(cluster: Cluster) -> None:
+    with mock.patch.object(_authority.AuthorityStore, "has_expired", return_value=True):
+        result = cluster.act("add", "etcd", "kubernetes", check_mode=True)
+    assert (result["expired"], result["downtime"], "waiting" in result) == ([], False, True)
+
+
+@pytest.mark.usefixtures("root")
+def test_root_is_left_on_request(cluster: Cluster) -> None:
+    result = cluster.run("add", "etcd", arguments={"self_signed": True})
+    assert result["rotated"] == ["etcd"]
+    assert "leave CN=example-root for the self-signed CA" in result["plan"][1]
+    # The run that continues does not need the option.
+    assert "waiting" not in cluster.run("add", "etcd")
+    assert cluster.run("use", "etcd")["rotated"] == ["etcd"]
+    assert "waiting" not in cluster.run("add", "etcd")
 
 
 def test_unreachable_host_is_an_error(cluster: Cluster) -> None:

@@ -26,6 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._rotation 
     STAGES,
     USE,
 )
+from tests.company_root import CompanyRoot, openssl
 from tests.signing_program import write_program
 
 SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
@@ -174,6 +175,90 @@ def test_prepared_authority_is_used(directory: Directory, tmp_path: Path) -> Non
     for stage in STAGES:
         directory.rotation().carry_out(["etcd"], stage)
     assert directory.store().load_signer("etcd")[0] == own.store().load_signer("etcd")[0]
+
+
+# --- intermediate CAs --------------------------------------------------------------------------------------------------
+
+
+@pytest.fixture
+def root(directory: Directory, tmp_path: Path) -> CompanyRoot:
+    company = CompanyRoot(tmp_path)
+    company.certify(directory.path / "kubernetes")
+    return company
+
+
+def answer_request(directory: Directory, root: CompanyRoot, subject: str = "") -> None:
+    directory.rotation().write_requests(["kubernetes"])
+    certificate = root.sign((directory.path / "kubernetes/next.csr").read_text(), subject=subject)
+    (directory.path / "kubernetes/next.crt").write_text(certificate)
+
+
+@pytest.mark.parametrize("finished", range(4))
+@pytest.mark.parametrize("interrupted", STAGES)
+@pytest.mark.parametrize("path_length", [0, 1])
+def test_intermediate_stays_below_its_root_wherever_the_run_is_killed(
+    directory: Directory, root: CompanyRoot, tmp_path: Path, path_length: int, interrupted: str, finished: int
+) -> None:
+    root.certify(directory.path / "kubernetes", path_length=path_length)
+    old = directory.client()
+    answer_request(directory, root)
+    company = Peer(certificate="", trusted=root.certificate.read_text())
+    for stage in STAGES:
+        # What the load balancers have until they are updated.
+        haproxy = Peer(certificate="", trusted=directory.store().read_chain("kubernetes"))
+        if stage == interrupted:
+            for step in directory.rotation().plan_next_stage("kubernetes")[:finished]:
+                step.do()
+        directory.rotation().carry_out(["kubernetes"], stage)
+        assert company.accepts(directory.client(), tmp_path)
+        assert haproxy.accepts(directory.client(), tmp_path)
+    new, *ancestors = directory.store().read_certificates("kubernetes/ca.crt")
+    assert new.subject.rfc4514_string().endswith(",O=Example")
+    assert ancestors == _x509.read_bundle(company.trusted)
+    assert directory.store().read_trusted_certificates("kubernetes") == [new] != _x509.read_bundle(old.trusted)
+    assert list(directory.path.glob("*/next.*")) == []
+
+
+@pytest.mark.usefixtures("root")
+@pytest.mark.parametrize("lost", ["", "next.csr", "next.key"])
+def test_request_is_always_for_the_next_key(directory: Directory, lost: str) -> None:
+    ca = directory.path / "kubernetes"
+    directory.rotation().write_requests(["kubernetes"])
+    before = (ca / "next.key").read_bytes()
+    if lost:
+        (ca / lost).unlink()
+    assert bool(directory.rotation().write_requests(["kubernetes"])) is bool(lost)
+    assert ((ca / "next.key").read_bytes() == before) is (lost != "next.key")
+    requested = openssl("req", "-verify", "-noout", "-pubkey", "-in", ca / "next.csr")
+    assert requested.endswith(openssl("pkey", "-pubout", "-in", ca / "next.key"))
+
+
+@pytest.mark.usefixtures("root")
+def test_intermediate_of_an_unknown_root_needs_its_chain(directory: Directory, tmp_path: Path) -> None:
+    other = CompanyRoot(tmp_path, "other-root")
+    answer_request(directory, other)
+    with pytest.raises(_authority.AuthorityError, match="lacks the certificate of CN=other-root"):
+        directory.rotation().carry_out(["kubernetes"], ADD)
+    with (directory.path / "kubernetes/next.crt").open("a") as file:
+        file.write(other.certificate.read_text())
+    [step] = directory.rotation().carry_out(["kubernetes"], ADD)
+    assert "signed by CN=other-root" in step.description
+
+
+@pytest.mark.parametrize(("subject", "can"), [("", True), ("/O=Example/CN=kubernetes", False)])
+def test_intermediate_cannot_cross_sign_one_of_its_own_name(
+    directory: Directory, root: CompanyRoot, subject: str, can: bool
+) -> None:
+    root.certify(directory.path / "kubernetes", path_length=1)
+    answer_request(directory, root, subject)
+    assert directory.rotation().can_cross_sign("kubernetes") is can
+
+
+def test_trusted_root_causes_a_warning(directory: Directory, root: CompanyRoot) -> None:
+    assert _authority_apply.AuthorityMaker(directory.store(), SETTINGS).check() == []
+    (directory.path / "kubernetes/trusted.crt").write_text(root.certificate.read_text())
+    [warning] = _authority_apply.AuthorityMaker(directory.store(), SETTINGS).check()
+    assert "CN=example-root" in warning
 
 
 # --- authorities that cannot sign --------------------------------------------------------------------------------------

@@ -1,0 +1,74 @@
+"""The root CA of a company, run with the openssl command."""
+
+from __future__ import annotations
+
+import subprocess
+import time
+from pathlib import Path
+
+NEW_KEY = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes")
+CONFIG = """
+[ca]
+default_ca = root
+[root]
+database = {folder}/index.txt
+new_certs_dir = {folder}
+rand_serial = yes
+default_md = sha256
+default_days = 1000
+policy = names
+x509_extensions = extensions
+[names]
+organizationName = optional
+commonName = supplied
+[extensions]
+basicConstraints = critical,CA:true,pathlen:{path_length}
+keyUsage = critical,keyCertSign,cRLSign
+subjectKeyIdentifier = hash
+authorityKeyIdentifier = keyid
+"""
+
+
+def openssl(*arguments: object, text: str = "") -> str:
+    command = ["openssl", *map(str, arguments)]
+    return subprocess.run(command, input=text, capture_output=True, text=True, check=True).stdout
+
+
+class CompanyRoot:
+    def __init__(self, folder: Path, name: str = "example-root") -> None:
+        self.certificate = folder / f"{name}.crt"
+        self._key = folder / f"{name}.key"
+        self._config = folder / f"{name}.cnf"
+        openssl(
+            "req",
+            "-x509",
+            "-addext",
+            "keyUsage=critical,keyCertSign,cRLSign",
+            *NEW_KEY,
+            "-days",
+            4000,
+            "-subj",
+            f"/CN={name}",
+            "-keyout",
+            self._key,
+            "-out",
+            self.certificate,
+        )
+
+    def sign(self, request: str, *, path_length: int = 0, subject: str = "") -> str:
+        """Return the certificate of an intermediate CA, without the root."""
+        self._config.write_text(CONFIG.format(folder=self._config.parent, path_length=path_length))
+        self._config.with_name("index.txt").write_text("")
+        # Vault signs nothing in the first 30 seconds of a CA.
+        start = time.strftime("%y%m%d%H%M%SZ", time.gmtime(time.time() - 600))
+        options = ["-config", self._config, "-cert", self.certificate, "-keyfile", self._key, "-startdate", start]
+        if subject:
+            options += ["-subj", subject]
+        return openssl("ca", "-batch", "-notext", "-in", "/dev/stdin", *options, text=request)
+
+    def certify(self, directory: Path, *, path_length: int = 0) -> None:
+        """Make the CA in a directory an intermediate."""
+        request = openssl("req", "-new", "-key", directory / "ca.key", "-subj", f"/O=Example/CN={directory.name}")
+        certificate = self.sign(request, path_length=path_length)
+        (directory / "ca.crt").write_text(certificate + self.certificate.read_text())
+        (directory / "trusted.crt").write_text(certificate)
