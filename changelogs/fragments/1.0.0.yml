@@ -18,6 +18,7 @@ major_changes:
   - Health - ``status`` says what is broken, ``smoke_test`` tests with pods, and ``diagnose`` writes a support archive. Metrics, alerts and logs are optional.
   - Teams - a lock keeps runs apart, ``history`` says who changed what, and outdated checkouts are refused. Pipelines can approve a plan, and detect drift.
   - Scale - the workers of a pool join by themselves. Settings follow the number of nodes, and Events can have their own etcd.
+  - Company CAs - a rotation keeps an intermediate CA below its root, and Vault can hold the CA keys.
   - Air gap - ``bundle`` writes one archive for an installation without Internet access.
   - kubeadm - ``adopt`` takes over a running cluster in place, and ``adopt_rollback`` undoes that.
 breaking_changes:

@@ -260,7 +260,8 @@ def _sign(
     Only the public key is taken from the request, never the names.
     """
     try:
-        public_key = _x509.read_request(request["pem"]).public_key()
+        csr = _x509.read_request(request["pem"])
+        public_key = csr.public_key()
     except _x509.X509Error as error:
         raise _x509.X509Error(f"Signing {certificate.path} failed: {error}.") from None
     if _x509.get_key_type(public_key) != certificate.key_type:
@@ -276,7 +277,7 @@ def _sign(
         usages=certificate.usages,
     )
     content = store.sign(
-        certificate.authority, subject, public_key=public_key, life=datetime.timedelta(days=certificate.days)
+        certificate.authority, subject, public_key=public_key, csr=csr, life=datetime.timedelta(days=certificate.days)
     )
     return {"content": content, "public_key": _x509.hash_public_key(public_key), "rekey": request["new_key"]}
 

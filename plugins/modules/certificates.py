@@ -13,6 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - The host generates each key with openssl, and the key stays there. The control node signs the names that the task gives. It ignores the
     names in a signing request.
+  - An external signer gets the signing request only if that has exactly the names of the task, and no other extension.
   - A certificate is renewed if it expires soon, if it is valid for longer than wanted, if it cannot be read, or if its key is missing or does not
     belong to it. It is also renewed if its subject, names, usages, issuer or type of key differ from the task.
   - A renewal keeps the key, so only one file is replaced. A new key is generated if the old one is missing, damaged, of another type or does

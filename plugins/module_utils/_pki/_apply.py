@@ -22,9 +22,6 @@ NEW_SUFFIX = ".new"
 
 _REQUEST_COMMAND = ("openssl", "req", "-new", "-sha256", "-config", "/dev/stdin")
 _KEY_END = "-----END PRIVATE KEY-----\n"
-# openssl needs a subject and a configuration file, which some hosts lack. The control node ignores the subject of the
-# request: it signs the names that it has computed itself.
-_REQUEST_CONFIGURATION = b"[req]\ndistinguished_name = none\nprompt = no\n[none]\nCN = unused\n"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,37 +39,59 @@ def create_request(certificate: _model.Certificate, *, rekey: bool) -> SigningRe
     """
     _files.make_parent_directory(certificate.key)
     if not rekey:
-        pem = _request_for_key(certificate.key)
+        pem = _request_for_key(certificate)
         if pem is not None:
             return SigningRequest(pem, new_key=False)
-    key, pem = _create_key_and_request(certificate.key_type)
+    key, pem = _create_key_and_request(certificate)
     _files.write_file(certificate.key + NEW_SUFFIX, key.encode(), mode=_model.KEY_MODE)
     return SigningRequest(pem, new_key=True)
 
 
-def _create_key_and_request(key_type: str) -> tuple[str, str]:
+def _create_key_and_request(certificate: _model.Certificate) -> tuple[str, str]:
     """Create a key and a signing request in one process, because starting openssl takes most of the time."""
-    algorithm, _dash, size = key_type.partition("-")
+    algorithm, _dash, size = certificate.key_type.partition("-")
     if algorithm == "rsa":
         options = ["rsa", "-pkeyopt", f"rsa_keygen_bits:{size}"]
     else:
         curve = size.upper().replace("P", "P-")
         options = ["ec", "-pkeyopt", f"ec_paramgen_curve:{curve}"]
     command = [*_REQUEST_COMMAND, "-nodes", "-keyout", "-", "-newkey", *options]
-    output = _host.run(command, stdin=_REQUEST_CONFIGURATION).out
+    output = _host.run(command, stdin=_build_request_configuration(certificate)).out
     key, end, pem = output.partition(_KEY_END)
     return key + end, pem
 
 
-def _request_for_key(key: str) -> Optional[str]:
-    """Create a signing request for a key. Return None if the key is missing or damaged."""
-    if not os.path.exists(key):
+def _request_for_key(certificate: _model.Certificate) -> Optional[str]:
+    """Create a signing request for the existing key. Return None if the key is missing or damaged."""
+    if not os.path.exists(certificate.key):
         return None
     # With an empty password openssl fails on an encrypted key, instead of prompting for the password.
     completed = _host.run(
-        [*_REQUEST_COMMAND, "-key", key, "-passin", "pass:"], stdin=_REQUEST_CONFIGURATION, check=False
+        [*_REQUEST_COMMAND, "-key", certificate.key, "-passin", "pass:"],
+        stdin=_build_request_configuration(certificate),
+        check=False,
     )
     return completed.out if completed.code == 0 else None
+
+
+def _build_request_configuration(certificate: _model.Certificate) -> bytes:
+    """Return the configuration of openssl for a request with the names of a certificate.
+
+    An external signer may copy these names. The control node does not trust them: it compares them with its own.
+    """
+    subject = [f"{index}.O = {_escape(name)}" for index, name in enumerate(certificate.organizations)]
+    subject.append(f"CN = {_escape(certificate.common_name)}")
+    names = [f"DNS.{index} = {name}" for index, name in enumerate(certificate.dns)]
+    names += [f"IP.{index} = {address}" for index, address in enumerate(certificate.addresses)]
+    lines = ["[req]", "prompt = no", "distinguished_name = subject"]
+    if names:
+        lines += ["req_extensions = extensions", "[extensions]", "subjectAltName = @names", "[names]", *names]
+    return "\n".join([*lines, "[subject]", *subject, ""]).encode()
+
+
+def _escape(value: str) -> str:
+    """Quote a value for the configuration of openssl, where # and $ have a meaning."""
+    return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
 # --- installation -----------------------------------------------------------------------------------------------------

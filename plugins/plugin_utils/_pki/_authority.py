@@ -268,15 +268,25 @@ class AuthorityStore:
         public_key: Any,
         life: datetime.timedelta,
         certificate: str = CERTIFICATE,
+        csr: Optional[x509.CertificateSigningRequest] = None,
     ) -> str:
-        """Sign a certificate for a public key. Return it with its intermediates, as PEM."""
+        """Sign a certificate for a public key. Return it with its intermediates, as PEM.
+
+        Only an external signer gets C(csr), the signing request for this key.
+        """
         self.check_signer(authority, certificate)
         chain = self.read_certificates(f"{authority}/{certificate}")
         executable = self.find_external_signer(authority)
         if executable:
             try:
                 leaf = _external_signer.sign(
-                    executable, authority, subject, issuer=chain[:1], public_key=public_key, not_after=_now() + life
+                    executable,
+                    authority,
+                    subject,
+                    issuer=chain[:1],
+                    public_key=public_key,
+                    csr=csr,
+                    not_after=_now() + life,
                 )
             except _external_signer.SignerError as error:
                 raise AuthorityError(str(error)) from error
@@ -295,6 +305,7 @@ class AuthorityStore:
             public_key=key.public_key(),
             life=datetime.timedelta(minutes=minutes),
             certificate=self.choose_client_ca_file(authority),
+            csr=_x509.make_request(subject, key),
         )
         return IssuedPair(certificate, _x509.dump_private_key(key).decode(), self.read_trusted(authority))
 

@@ -275,7 +275,7 @@ class AuthorityMaker:
         key = self._read_made_key(f"{authority}/{_authority.NEXT_KEY}")
         current = self._store.read_certificates(f"{authority}/{_authority.CERTIFICATE}")[0]
         request = _x509.make_authority_request(_build_common_name(authority, key), key, predecessor=current)
-        self.write(f"{authority}/{_authority.NEXT_REQUEST}", request)
+        self.write(f"{authority}/{_authority.NEXT_REQUEST}", request.encode())
 
     def _read_made_key(self, name: str) -> _x509.PrivateKey:
         key = self._store.read_key(name)

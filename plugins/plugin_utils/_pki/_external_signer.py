@@ -30,9 +30,18 @@ def sign(
     *,
     issuer: Sequence[x509.Certificate],
     public_key: Any,
+    csr: x509.CertificateSigningRequest | None,
     not_after: datetime.datetime,
 ) -> x509.Certificate:
     """Run the signer. Check that the issuer has signed, and that the certificate has exactly the wanted names."""
+    # A signer may copy the names from the request. To refuse its certificate afterwards would be too late.
+    if csr is not None and not _x509.asks_only_for(csr, subject):
+        raise SignerError(
+            f"The signing request for {subject.common_name} has other names or extensions than the host was told to "
+            f"ask for, so {executable} did not get it. Check whether the host, or its openssl, was tampered with."
+        )
+    # Some signers refuse a certificate that outlives its issuer.
+    not_after = min(not_after, issuer[0].not_valid_after_utc)
     request = {
         "authority": authority,
         "issuer": _x509.dump_bundle(issuer),
@@ -44,6 +53,8 @@ def sign(
         "not_after": not_after.strftime("%Y-%m-%dT%H:%M:%SZ"),
         "public_key": _x509.dump_public_key(public_key),
     }
+    if csr is not None:
+        request["csr"] = _x509.dump_request(csr)
     try:
         completed = subprocess.run(
             [executable],

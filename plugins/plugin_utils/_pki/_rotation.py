@@ -393,6 +393,7 @@ class Rotation:
                 public_key=key.public_key(),
                 life=datetime.timedelta(hours=1),
                 certificate=NEXT_CERTIFICATE,
+                csr=_x509.make_request(subject, key),
             )
         except _authority.AuthorityError as error:
             raise _authority.AuthorityError(

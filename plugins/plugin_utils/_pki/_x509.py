@@ -310,7 +310,7 @@ def make_authority(common_name: str, key: PrivateKey, *, days: int, now: datetim
     return builder.sign(key, _choose_hash(key))
 
 
-def make_authority_request(common_name: str, key: PrivateKey, *, predecessor: x509.Certificate) -> bytes:
+def make_authority_request(common_name: str, key: PrivateKey, *, predecessor: x509.Certificate) -> str:
     """Create the signing request of an intermediate CA, as PEM.
 
     Apart from the common name, it has the subject of its predecessor, because a root often accepts no other.
@@ -321,7 +321,7 @@ def make_authority_request(common_name: str, key: PrivateKey, *, predecessor: x5
     path_length = 1 if may_sign_authorities(predecessor) else 0
     builder = builder.add_extension(x509.BasicConstraints(ca=True, path_length=path_length), critical=True)
     builder = builder.add_extension(_build_key_usage(signs_certificates=True), critical=True)
-    return builder.sign(key, _choose_hash(key)).public_bytes(serialization.Encoding.PEM)
+    return dump_request(builder.sign(key, _choose_hash(key)))
 
 
 def may_sign_authorities(certificate: x509.Certificate) -> bool:
@@ -360,23 +360,58 @@ def sign(
     now: datetime.datetime,
 ) -> x509.Certificate:
     """Sign a leaf certificate with exactly the given names. It never expires after its issuer."""
-    attributes = [x509.NameAttribute(NameOID.ORGANIZATION_NAME, name) for name in subject.organizations]
-    attributes.append(x509.NameAttribute(NameOID.COMMON_NAME, subject.common_name))
     start = max(now - CLOCK_SKEW, issuer.not_valid_before_utc)
     end = min(now + life, issuer.not_valid_after_utc)
-    builder = _create_builder(x509.Name(attributes), issuer.subject, public_key, start=start, end=end)
+    builder = _create_builder(_build_name(subject), issuer.subject, public_key, start=start, end=end)
     builder = builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
     enciphers = isinstance(public_key, rsa.RSAPublicKey)
     builder = builder.add_extension(_build_key_usage(signs_certificates=False, enciphers=enciphers), critical=True)
     builder = builder.add_extension(
         x509.ExtendedKeyUsage([_get_usage_oids()[usage] for usage in subject.usages]), critical=False
     )
-    names: list[x509.GeneralName] = [x509.DNSName(name) for name in subject.dns]
-    names += [x509.IPAddress(ipaddress.ip_address(address)) for address in subject.addresses]
-    if names:
+    if names := _build_alternative_names(subject):
         builder = builder.add_extension(x509.SubjectAlternativeName(names), critical=False)
     builder = builder.add_extension(_build_authority_key_id(issuer), critical=False)
     return builder.sign(key, _choose_hash(key))
+
+
+def make_request(subject: Subject, key: PrivateKey) -> x509.CertificateSigningRequest:
+    """Create a signing request with exactly the given names."""
+    builder = x509.CertificateSigningRequestBuilder(_build_name(subject))
+    if names := _build_alternative_names(subject):
+        builder = builder.add_extension(x509.SubjectAlternativeName(names), critical=False)
+    return builder.sign(key, _choose_hash(key))
+
+
+def dump_request(request: x509.CertificateSigningRequest) -> str:
+    return request.public_bytes(serialization.Encoding.PEM).decode()
+
+
+def asks_only_for(request: x509.CertificateSigningRequest, subject: Subject) -> bool:
+    """Return whether a request has exactly these names, and nothing else that a signer could copy."""
+    names = _build_alternative_names(subject)
+    extensions = [x509.SubjectAlternativeName(names)] if names else []
+    try:
+        return (
+            request.subject == _build_name(subject)
+            and [extension.value for extension in request.extensions] == extensions
+            # The extensions are one attribute. Some CAs also read other attributes as extensions.
+            and len(request.attributes) == len(extensions)
+        )
+    except _PARSE_ERRORS:
+        return False
+
+
+def _build_name(subject: Subject) -> x509.Name:
+    attributes = [x509.NameAttribute(NameOID.ORGANIZATION_NAME, name) for name in subject.organizations]
+    attributes.append(x509.NameAttribute(NameOID.COMMON_NAME, subject.common_name))
+    return x509.Name(attributes)
+
+
+def _build_alternative_names(subject: Subject) -> list[x509.GeneralName]:
+    names: list[x509.GeneralName] = [x509.DNSName(name) for name in subject.dns]
+    names += [x509.IPAddress(ipaddress.ip_address(address)) for address in subject.addresses]
+    return names
 
 
 def _create_builder(

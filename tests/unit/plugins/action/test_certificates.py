@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply, _observe
 from ansible_collections.quorate.kubernetes.plugins.modules import certificates as module
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _plan
+from tests.signing_program import write_program
 
 OWNER, GROUP = getpass.getuser(), grp.getgrgid(os.getgid()).gr_name
 
@@ -338,7 +339,7 @@ def test_interruption_during_the_installation(host: Host, monkeypatch: pytest.Mo
 
 def test_names_in_a_request_are_ignored(host: Host) -> None:
     evil = b"[req]\ndistinguished_name = n\nprompt = no\nreq_extensions = e\n[n]\nO = system:masters\nCN = evil\n[e]\nsubjectAltName = DNS:evil\n"
-    with mock.patch.object(_apply, "_REQUEST_CONFIGURATION", evil):
+    with mock.patch.object(_apply, "_build_request_configuration", return_value=evil):
         host.run()
     arguments = ["openssl", "x509", "-noout", "-text", "-in", str(host.path("server.crt"))]
     text = subprocess.run(arguments, capture_output=True, text=True, check=True).stdout
@@ -435,3 +436,43 @@ def test_retired_certificate_can_be_used_again(host: Host) -> None:
     assert list(host.run(retired=paths)["signed"]) == paths[1:]
     assert verified(host, "client")
     assert (sorted(_observe.observe_certificates()), _observe.read_record()["retired"]) == (sorted(paths), [])
+
+
+@pytest.fixture
+def signer_log(host: Host, tmp_path: Path) -> Path:
+    """Let an external signer sign for etcd. It appends each CSR that it gets to this file."""
+    log = tmp_path / "requests.pem"
+    (tmp_path / "pki/etcd/ca.key").rename(tmp_path / "etcd.key")
+    write_program(host.root / "pki/etcd/sign", keys=tmp_path, change=f'open("{log}", "a").write(request["csr"])')
+    return log
+
+
+@pytest.mark.parametrize("name", ["system:node:w1", "a#b$c${d}'e\"f/g=h+i,j\\n", "a\\", "[x]"])
+def test_external_signer_gets_a_request_with_the_wanted_names(host: Host, signer_log: Path, name: str) -> None:
+    host.certificates[0].update(common_name=name, organizations=[name, "g"], addresses=["192.0.2.1", "2001:db8::1"])
+    for arguments in ({}, {"renew": ["all"]}):
+        assert len(host.run(**arguments)["signed"]) == 2
+    command = ["openssl", "req", "-verify", "-noout", "-text", "-in", str(signer_log)]
+    assert "DNS:m1, IP Address:192.0.2.1" in subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    assert verified(host, "server")
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        pytest.param(b'CN = "server"', b"CN = root", id="other name"),
+        pytest.param(b"[subject]", b"[subject]\n9.O = system:masters", id="further group"),
+        pytest.param(b"[names]", b"[names]\nDNS.9 = m9", id="further DNS name"),
+        pytest.param(b"[names]", b"[names]\nURI.9 = spiffe://example/m9", id="other kind of name"),
+        pytest.param(b"[extensions]", b"[extensions]\nbasicConstraints = CA:true", id="further extension"),
+        pytest.param(
+            b"[extensions]", b"attributes = more\n[more]\nunstructuredName = x\n[extensions]", id="further attribute"
+        ),
+    ],
+)
+def test_external_signer_gets_no_request_with_other_names(host: Host, signer_log: Path, old: bytes, new: bytes) -> None:
+    build = _apply._build_request_configuration
+    with mock.patch.object(_apply, "_build_request_configuration", lambda entry: build(entry).replace(old, new)):
+        result = host.run()
+    assert "has other names or extensions" in result["msg"]
+    assert not signer_log.exists()
