@@ -161,7 +161,8 @@ start_nodes:
 # The play has one batch of nodes at a time.
 restart_node:
   - {name: Run the hook before_host, run: cluster/before_node, hosts: order.restart_nodes.hosts, needs: run.has_before_host_hook}
-  - {name: Drain the node, run: workers/drain, hosts: order.drain_nodes}
+  - {name: Drain the node, run: workers/drain_node, hosts: order.drain_nodes, unless: run.has_drain_hook}
+  - {name: Drain the node between its hooks, run: workers/drain, hosts: order.drain_nodes, needs: run.has_drain_hook}
   - {name: Mark the canary, run: smoke_test/mark_canary, hosts: changes.canaries}
   - {name: End the pods that need another container runtime or network, run: workers/end_pods, hosts: order.end_pods}
   - {name: Restart the node, run: workers/start, hosts: order.restart_nodes.hosts}

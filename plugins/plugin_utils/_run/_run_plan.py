@@ -60,6 +60,7 @@ def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:
         "failed_nodes": failed_nodes,
         "has_after_host_hook": "after_host" in plan["cluster"]["hooks"],
         "has_before_host_hook": "before_host" in plan["cluster"]["hooks"],
+        "has_drain_hook": not {"before_drain", "after_drain"}.isdisjoint(plan["cluster"]["hooks"]),
         "has_failed_canary": not canaries.isdisjoint([*failed, *failed_nodes]),
         "has_hooks": not set(plan["cluster"]["hooks"]).isdisjoint(variables.get("__cluster_hooks") or ()),
         "has_order_file": bool(variables.get("upgrade_plan_file")),
