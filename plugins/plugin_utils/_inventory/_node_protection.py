@@ -36,8 +36,11 @@ def build_settings(
     # kubelet adds all reservations up, and does not start if they exceed the host.
     reserved_by_user = find_reserved(config=config, flags=flags)
     amounts = {resource: amount for resource, amount in reservation.items() if resource not in reserved_by_user}
+    key = _choose_key(config=config, flags=flags)
+    if key == "systemReserved":
+        amounts = _omit_enforced(amounts, config=config, flags=flags)
     if amounts:
-        settings[_choose_key(config=config, flags=flags)] = amounts
+        settings[key] = amounts
     if graceful_shutdown and not _decides_shutdown(config=config, flags=flags):
         settings.update(GRACE_PERIODS)
     return settings
@@ -68,6 +71,19 @@ def _choose_key(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> str:
     """
     is_taken = flags.get("kube-reserved") or flags.get("kube-reserved-cgroup") or config.get("kubeReservedCgroup")
     return "systemReserved" if is_taken else "kubeReserved"
+
+
+def _omit_enforced(
+    amounts: Mapping[str, str], *, config: Mapping[str, Any], flags: Mapping[str, Any]
+) -> dict[str, str]:
+    """Leave out the amounts of systemReserved that kubelet would apply to the cgroup of all system services."""
+    setting = flags.get("enforce-node-allocatable", config.get("enforceNodeAllocatable"))
+    enforced = re.findall(r"[\w-]+", format_scalar([setting]))
+    if "system-reserved" in enforced:
+        return {}
+    if "system-reserved-compressible" in enforced:
+        return {resource: amount for resource, amount in amounts.items() if resource != "cpu"}
+    return dict(amounts)
 
 
 def _decides_shutdown(*, config: Mapping[str, Any], flags: Mapping[str, Any]) -> bool:
