@@ -66,6 +66,7 @@ action_groups:
     - nodes_info
     - package_locks_info
     - package_repository
+    - package_upgrades_info
     - passphrases
     - pin
     - pki_archive

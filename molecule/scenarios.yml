@@ -84,6 +84,11 @@ applications:
   tier: long
   binaries: [addons, old_runc]
 
+maintenance:
+  tier: long
+  binaries: [busybox, local_path_provisioner]
+  untimed: true
+
 ecosystem:
   tier: long
   binaries: [busybox, cert_manager, gateway_api, traefik]

@@ -1,6 +1,6 @@
 ---
 # Reboots the hosts that need it, while the cluster stays available: ansible-playbook -i INVENTORY quorate.kubernetes.reboot
-# -e reboot_upgrade_packages=true upgrades their packages first. -e reboot_all=true reboots all hosts. --check lists the hosts in their order, and why.
+# -e reboot_upgrade_packages=true also upgrades their packages. -e reboot_all=true reboots all hosts. --check lists the hosts in their order, and why.
 # The run holds the run lock, so the playbook heal does not replace an etcd member meanwhile.
 # Usual variables: reboot_all, reboot_upgrade_packages
 # Manual: docs/workers.md#reboot-hosts-and-install-os-updates
@@ -112,22 +112,21 @@
             hook_step: reboot_hosts
           when: "'before_host' in cluster_topology.hooks"
 
-        # An upgraded package may restart services.
         - name: Check that etcd and the API can do without the host
           ansible.builtin.include_role:
             name: quorate.kubernetes.reboot
             tasks_from: check
-
-        - name: Upgrade the packages
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.reboot
-            tasks_from: upgrade_packages
 
         - name: Drain the node
           ansible.builtin.include_role:
             name: quorate.kubernetes.workers
             tasks_from: drain
           when: inventory_hostname in cluster_topology.nodes
+
+        - name: Upgrade the packages
+          ansible.builtin.include_role:
+            name: quorate.kubernetes.reboot
+            tasks_from: upgrade_packages
 
         # Again, because the steps before can take minutes.
         - name: Check that etcd and the API can still do without the host

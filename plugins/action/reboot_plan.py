@@ -22,6 +22,8 @@ RESTART_GROUPS = {"etcd": "etcd_restart", "master": "control_plane_restart", "no
 UNFINISHED_GROUP = "reboot_unfinished"
 """Group of the hosts that have rebooted in an interrupted run, and only lack the steps after the reboot."""
 
+MAX_SHOWN_PACKAGES = 8
+
 
 class ActionModule(_base.LocalAction):
     """Return why the host reboots, and add it to groups for later plays."""
@@ -29,6 +31,7 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "all": {"type": "bool", "default": False},
         "join_groups": {"type": "bool", "default": True},
+        "packages": {"type": "list", "elements": "str", "default": []},
         "upgrade": {"type": "bool", "default": False},
     }
 
@@ -66,7 +69,10 @@ def _resumes_interrupted_run(task_vars: Mapping[str, Any]) -> bool:
 def _list_reasons(state: Reboot, arguments: Mapping[str, Any], *, resumes: bool) -> list[str]:
     # The run prints the reasons. A compromised host could add lines to the printed order.
     reasons = [_problem.to_one_line(reason) for reason in state["reasons"]]
-    if arguments["upgrade"]:
+    if arguments["packages"]:
+        names = _problem.show_hosts(arguments["packages"], most=MAX_SHOWN_PACKAGES)
+        reasons.append(_problem.to_one_line(f"packages will be upgraded: {names}"))
+    elif arguments["upgrade"]:
         reasons.append("packages will be upgraded")
     if state["planned"]:
         reasons.append("an interrupted run has not finished its reboot")

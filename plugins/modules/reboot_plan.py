@@ -34,6 +34,12 @@ options:
       - Whether the host joins groups. The playbooks of the collection turn it off, because they take their hosts from the plan of the run.
     type: bool
     default: true
+  packages:
+    description:
+      - Internal. The packages that will be upgraded. If there are any, the host reboots as with O(upgrade), and the reason names them.
+    type: list
+    elements: str
+    default: []
   upgrade:
     description:
       - Whether packages of the host will be upgraded. Then it reboots, because running programs use the old libraries until then.

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: makes a repository with apt, and installs from one.
+"""Private to quorate.kubernetes: makes a repository with apt, installs from one, and looks for upgrades.
 
 The lists and sources of the machine stay as they are.
 """
@@ -9,6 +9,8 @@ The lists and sources of the machine stay as they are.
 from __future__ import annotations
 
 import os
+import shlex
+import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -24,6 +26,8 @@ SETTINGS = """
 #clear APT::Update::Post-Invoke-Success;
 Dir::State::lists "{work}/lists";
 Dir::Cache "{work}/cache";
+// Even a simulation writes it.
+Dir::Log::Planner "{work}/eipp.log";
 Acquire::Languages "none";
 APT::Install-Recommends "false";
 APT::Install-Suggests "false";
@@ -62,12 +66,18 @@ APT::Sandbox::User "root";
 DPkg::Options {{ "--force-confdef"; "--force-confold"; }};
 """
 
+UPGRADE_SETTINGS = """
+Dir::Cache::pkgcache "";
+Dir::Cache::srcpkgcache "";
+Acquire::Retries "3";
+"""
+
 
 def download(names: Sequence[str], *, architecture: str, repository: Path, work: Path) -> dict[str, str]:
     """Fill a repository from the sources of this machine. Returns the file of each package."""
     (work / "status").touch()
     _prepare(work, DOWNLOAD_SETTINGS, architecture=architecture)
-    packages = [f"{change.name}={change.version}" for change in _simulate(work, names)]
+    packages = [f"{change.name}={change.version}" for change in _simulate(work, ["install", *names])]
     _host.run(["env", f"--chdir={repository}", *_build_command(work), "download", *packages], timeout=COMMAND_TIMEOUT)
 
     files = {}
@@ -95,7 +105,7 @@ def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.P
     # The signatures were checked when the repository was made. Since then checksums protect it.
     (work / "sources.list").write_text(f"deb [trusted=yes] file:{repository} ./\n", encoding="utf-8")
     _prepare(work, INSTALL_SETTINGS)
-    return _simulate(work, names)
+    return _simulate(work, ["install", *names])
 
 
 def install(names: Sequence[str], *, repository: Path, work: Path) -> None:  # noqa: ARG001 - the same interface as for dnf
@@ -108,6 +118,26 @@ def install(names: Sequence[str], *, repository: Path, work: Path) -> None:  # n
     )
 
 
+def plan_upgrade(*, work: Path) -> list[_model.PackageChange]:
+    """Return what an upgrade of all packages would change, with the lists that the sources have now."""
+    # apt downloads as the user _apt, if that can reach the directory.
+    work.chmod(0o755)
+    _copy_lists(work / "lists")
+    _prepare(work, UPGRADE_SETTINGS)
+    # The module apt of Ansible upgrades like this.
+    return _simulate(work, ["upgrade", "--with-new-pkgs"])
+
+
+def _copy_lists(target: Path) -> None:
+    """With the lists of the machine, apt downloads less, and refuses the same changes of a source as in an upgrade."""
+    assignment = _host.run(["apt-config", "shell", "LISTS", "Dir::State::lists/d"]).out
+    lists = Path(shlex.split(assignment)[0].removeprefix("LISTS="))
+    target.mkdir()
+    for path in lists.glob("*_*"):
+        # The lists of a local source are links, and may lead nowhere.
+        shutil.copy2(path, target, follow_symlinks=False)
+
+
 def _prepare(work: Path, settings: str, **values: str) -> None:
     """Give apt a private configuration in the working directory, and fetch the package lists."""
     for directory in ("lists/partial", "cache/archives/partial"):
@@ -116,8 +146,8 @@ def _prepare(work: Path, settings: str, **values: str) -> None:
     _host.run([*_build_command(work), "update"], timeout=COMMAND_TIMEOUT)
 
 
-def _simulate(work: Path, names: Sequence[str]) -> list[_model.PackageChange]:
-    result = _host.run([*_build_command(work), "--simulate", "install", *names], timeout=COMMAND_TIMEOUT, check=False)
+def _simulate(work: Path, arguments: Sequence[str]) -> list[_model.PackageChange]:
+    result = _host.run([*_build_command(work), "--simulate", *arguments], timeout=COMMAND_TIMEOUT, check=False)
     if result.code:
         # The reason is in the output, and the verdict in the errors.
         _before, heading, reasons = result.out.partition("The following packages have unmet dependencies:")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: makes a repository with dnf, and installs from one.
+"""Private to quorate.kubernetes: makes a repository with dnf, installs from one, and looks for upgrades.
 
 The cache and sources of the machine stay as they are.
 """
@@ -61,11 +61,19 @@ def download(names: Sequence[str], *, architecture: str, repository: Path, work:
 
 def plan(names: Sequence[str], *, repository: Path, work: Path) -> list[_model.PackageChange]:
     """Return what an installation would change. It needs only the index."""
-    result = _host.run(
-        [*_build_command(repository, work), f"--setopt=logdir={work}", "--assumeno", "install", *names],
-        timeout=COMMAND_TIMEOUT,
-        check=False,
-    )
+    return _simulate([*_build_command(repository, work), f"--setopt=logdir={work}"], ["install", *names])
+
+
+def plan_upgrade(*, work: Path) -> list[_model.PackageChange]:
+    """Return what an upgrade of all packages would change, with the lists that the sources have now."""
+    command = ["dnf", f"--setopt=cachedir={work / 'cache'}", f"--setopt=logdir={work}"]
+    # dnf keeps the keys of signed lists in its cache, and asks before it puts them there.
+    _host.run([*command, "--assumeyes", "makecache"], stdin=b"", timeout=COMMAND_TIMEOUT)
+    return _simulate(command, ["upgrade"])
+
+
+def _simulate(command: Sequence[str], arguments: Sequence[str]) -> list[_model.PackageChange]:
+    result = _host.run([*command, "--assumeno", *arguments], timeout=COMMAND_TIMEOUT, check=False)
     changes = _model.parse_dnf_changes(result.out)
     # With --assumeno, dnf also fails if the installation is possible.
     if result.code and not changes:

@@ -19,7 +19,7 @@ argument_specs:
         default: false
       reboot_upgrade_packages:
         description:
-          - Whether to upgrade the packages of the operating system first, with C(apt) or C(dnf). Packages on hold stay as they are.
+          - Whether to upgrade the packages of the operating system after the drain, with C(apt) or C(dnf). Packages on hold stay as they are.
           - A host with upgraded packages always reboots.
         type: bool
         default: false

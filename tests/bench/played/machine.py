@@ -186,6 +186,9 @@ class Machine:
     def package_locks_info(self, _given):
         return {"holders": []}
 
+    def package_upgrades_info(self, _given):
+        return {"packages": []}
+
     def units_info(self, _given):
         """C(journal) in its state is that of each unit."""
         journals = {name: self.state.get("journal", f"Started {name}.\n") for name in self.state["components"]}

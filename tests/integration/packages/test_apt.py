@@ -265,3 +265,27 @@ def test_plan_leaves_a_package_on_hold_alone(host, places):
     run("dpkg", *host.dpkg, "--set-selections", input="library hold\n")
     with pytest.raises(HostError, match=r"[Hh]eld"):
         _apt.plan(["tool"], **places)
+
+
+def test_upgrades_are_found_without_the_lists_of_the_machine(distribution, tmp_path, monkeypatch):
+    machine = Machine(tmp_path / "machine", monkeypatch, sources=distribution)
+    for name, version in {"tool": "1", "extra": "0", "apparmor": "1"}.items():
+        machine.has(name, version)
+    subprocess.run(["dpkg", *machine.dpkg, "--set-selections"], input="extra hold\n", text=True, check=True)
+    before = machine.files(".")
+    result = run_module("package_upgrades_info", check=True, arguments={})
+    # The new version of the tool has new dependencies.
+    assert result["packages"] == ["base", "library", "tool"]
+    assert machine.files(".") == before
+
+
+def test_old_lists_do_not_hide_a_source_that_fails(distribution, tmp_path, monkeypatch):
+    sources = shutil.copytree(distribution, tmp_path / "sources")
+    machine = Machine(tmp_path / "machine", monkeypatch, sources=sources)
+    (machine.root / "var/cache/apt").mkdir(parents=True)
+    run("apt-get", "update")
+    assert run_module("package_upgrades_info", check=True, arguments={})["packages"] == []
+    shutil.rmtree(sources)
+    result = run_module("package_upgrades_info", check=True, arguments={})
+    assert result["failed"]
+    assert str(sources) in result["msg"]

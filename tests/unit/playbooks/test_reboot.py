@@ -223,6 +223,7 @@ def reboot(tmp_path: Path) -> Callable[..., Run]:
                     "ansible_pkg_mgr": "apt",
                 }
             },
+            "package_upgrades_info": {"packages": ["libc6", "openssl"]},
             "apt": {"changed": True},
         }
         results = {
@@ -379,7 +380,7 @@ def test_no_host_has_to_reboot(reboot: Callable[..., Run]) -> None:
 
 
 @pytest.mark.long
-def test_packages_are_upgraded_behind_the_checks_and_before_the_drain(reboot: Callable[..., Run]) -> None:
+def test_packages_are_upgraded_after_the_drain_and_between_checks(reboot: Callable[..., Run]) -> None:
     run = reboot(
         "--limit",
         "m2,w1",
@@ -388,16 +389,10 @@ def test_packages_are_upgraded_behind_the_checks_and_before_the_drain(reboot: Ca
         observed={name: {"reboot": NO_REASON} for name in HOSTS},
     )
     assert run.code == 0, run.output
-    assert "reboot host (packages will be upgraded)" in run.output
+    assert "reboot host (packages will be upgraded: libc6, openssl)" in run.output
     assert run.reboots == ["m2", "w1"]
     steps = [
         line for line in run.log[run.log.index("m2: api_servers_info") :] if not line.endswith((": setup", ": find"))
     ]
-    assert steps[:6] == [
-        "m2: api_servers_info",
-        "m2: etcd_quorum restart",
-        "m2: package_locks_info",
-        "m2: apt",
-        "m2: node drained",
-        "m2: api_servers_info",
-    ]
+    checks = ["m2: api_servers_info", "m2: etcd_quorum restart"]
+    assert steps[:9] == [*checks, "m2: node drained", *checks, "m2: package_locks_info", "m2: apt", *checks]

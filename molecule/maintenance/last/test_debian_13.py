@@ -1,0 +1,44 @@
+"""Both hosts go from Debian 12 to 13 by the steps of docs/workers.md."""
+
+from __future__ import annotations
+
+import dataclasses
+
+import pytest
+
+from tests.cluster.hosts import run_command
+from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook, smoke_test_results
+from tests.cluster.power import PowerSupply
+from tests.manual.reader import blocks
+
+pytestmark = pytest.mark.usefixtures("healthy_cluster")
+
+# The answers of a user who accepts each default.
+ANSWERS = 'APT::Get::Assume-Yes "true"; DPkg::Options { "--force-confdef"; "--force-confold"; };'
+
+
+@pytest.mark.parametrize("name", ["w1", "m1"])
+def test_host_keeps_its_node_and_the_volume_its_data(name, hosts, api, reader, notebook):
+    reader = dataclasses.replace(reader, real={**reader.real, "w2": name})
+    before = api.get(f"/api/v1/nodes/{name}")
+    assert before["status"]["nodeInfo"]["osImage"].startswith("Debian GNU/Linux 12")
+    notebook.write(f"before-{name}")
+    lines = notebook.read()
+
+    reader.follow("debian-drain")
+    [packages] = blocks("debian-packages")
+    run_command(hosts[name], "echo %s > /etc/apt/apt.conf.d/answers", ANSWERS)
+    run_command(hosts[name], "DEBIAN_FRONTEND=noninteractive sh -e -c %s </dev/null", packages.text)
+    with PowerSupply([name]):
+        reader.follow("debian-reboot")
+
+    after = api.get(f"/api/v1/nodes/{name}")
+    assert after["status"]["nodeInfo"]["osImage"].startswith("Debian GNU/Linux 13")
+    assert after["metadata"]["uid"] == before["metadata"]["uid"]
+    assert notebook.read() == lines
+
+
+def test_cluster_works_and_matches_the_inventory(inventory):
+    results = smoke_test_results(assert_ok(run_playbook("smoke_test", inventory=inventory)))
+    assert set(results) - {"skipped"} == {"passed"}
+    assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
