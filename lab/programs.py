@@ -223,6 +223,26 @@ def _cert_manager(version: str) -> Recipe:
     )
 
 
+def _csi_attacher(version: str) -> Recipe:
+    module = "github.com/kubernetes-csi/external-attacher/v4"
+    return Recipe(
+        package="csi_attacher",
+        version=version,
+        tools={"csi-attacher": f"{module}/cmd/csi-attacher"},
+        modules={module: f"v{version}"},
+    )
+
+
+def _csi_mock_driver(version: str) -> Recipe:
+    # It is built with the go.mod of Kubernetes, so its main package has the name of that module.
+    return Recipe(
+        package="csi_mock_driver",
+        version=version,
+        tools={"csi-mock-driver": f"{OWN_MODULE}/kubernetes"},
+        modules={"k8s.io/kubernetes": f"v{IMAGES_FROM_KUBERNETES}"},
+    )
+
+
 def _kwok(version: str) -> Recipe:
     module = "sigs.k8s.io/kwok"
     return Recipe(
@@ -296,6 +316,8 @@ _RECIPES: Mapping[str, Callable[[str], Recipe]] = {
     "agnhost": _agnhost,
     "cert_manager": _cert_manager,
     "cloud_controller": _cloud_controller,
+    "csi_attacher": _csi_attacher,
+    "csi_mock_driver": _csi_mock_driver,
     "kwok": _kwok,
     "kube_network_policies": _kube_network_policies,
     "local_path_provisioner": _local_path_provisioner,
@@ -320,7 +342,7 @@ def recipe(package: str, version: str) -> Recipe:
 
 
 def lock(build: Recipe) -> tuple[str, str]:
-    """Package and version whose go.mod and go.sum pin this build. agnhost is a part of Kubernetes and uses its files."""
+    """Package and version whose go.mod and go.sum pin this build. Parts of Kubernetes, such as agnhost, use its files."""
     if "k8s.io/kubernetes" in build.modules:
         return "kubernetes", build.modules["k8s.io/kubernetes"].removeprefix("v")
     return build.package, build.version

@@ -47,6 +47,8 @@ DEFAULT: Mapping[str, str] = {
     "agnhost": "2.66.1",
     "cert_manager": "1.21.3",
     "cloud_controller": "0.37.1",  # that of k8s.io/cloud-provider
+    "csi_attacher": "4.13.1",
+    "csi_mock_driver": "0.3.0",  # the version that it reports
     "kwok": "0.8.0",
 }
 
@@ -55,10 +57,10 @@ PACKAGES = (*DEFAULT, *PER_MINOR_VERSION)
 ONLY_FOR_TESTS = ("agnhost", "cloud_controller", "metrics_server", "otelcol_contrib")
 # The images and definitions of the add-ons for volumes, addresses and ingress.
 ADDONS = tuple(_component_table.get_addon_packages())
-# The scenarios that need them build them.
-ON_REQUEST = ("cert_manager", "kwok", *ADDONS)
+# The scenarios and long tests that need them build them.
+ON_REQUEST = ("cert_manager", "csi_attacher", "csi_mock_driver", "kwok", *ADDONS)
 
-# The release of Kubernetes whose sources agnhost is built from.
+# The release of Kubernetes whose sources agnhost and the mock CSI driver are built from.
 IMAGES_FROM_KUBERNETES = NEWEST["kubernetes"]
 
 

@@ -79,7 +79,9 @@ options:
       uncordoned:
         - Marks them as schedulable again, but only if this module cordoned them, and not a canary that has yet to pass its test.
         - O(force) overrides this.
-      drained: Cordons the nodes and evicts their pods. Static pods, finished pods and DaemonSet pods stay.
+      drained:
+        - Cordons the nodes and evicts their pods. Static pods, finished pods and DaemonSet pods stay.
+        - Then waits until the volumes of CSI drivers are detached. If O(wait_timeout) ends first, the module warns and succeeds.
       initialized:
         - Waits until a cloud controller manager has initialized the nodes.
         - A node without a provider ID gets the taint that starts this. After a timeout, the taint is removed again.
@@ -427,6 +429,8 @@ def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(_client.KubernetesError, _node_plan.NodeError):
         result = run(module.params, check_mode=module.check_mode)
+    for warning in result.pop("warnings", []):
+        module.warn(warning)
     module.exit_json(**result)
 
 

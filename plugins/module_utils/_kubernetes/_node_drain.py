@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _node_plan,
     _replica_guard,
     _surge,
+    _volume_detach,
 )
 
 ROUND_SECONDS = 10.0
@@ -78,6 +79,7 @@ def drain_nodes(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
         raise
     if waiting and nodes.is_last_call:
         waiting = [*_clean_up_after_failure(nodes), *waiting]
+    volumes = {} if waiting else _volume_detach.await_detach(nodes, timeout=deadline - time.monotonic())
     return {
         **_node_plan.build_result(nodes.done, pods=drainer.evicted),
         "left": [],
@@ -85,6 +87,7 @@ def drain_nodes(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
         **at_start,
         "downtime": drainer.downtime,
         "waiting": waiting,
+        **volumes,
     }
 
 

@@ -210,5 +210,7 @@ def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatc
         "agnhost",
         "cert_manager",
         "cloud_controller",
+        "csi_attacher",
+        "csi_mock_driver",
         "kwok",
     }
