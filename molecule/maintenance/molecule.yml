@@ -1,5 +1,5 @@
 ---
-# One master and one worker with a local volume get OS updates, and go from Debian 12 to 13.
+# One master and one worker with a local volume get OS updates, are switched off, and go from Debian 12 to 13.
 scenario:
   name: maintenance
   test_sequence:
