@@ -106,9 +106,13 @@ class PartDefinition:
         of_roles = _expressions.load_all_role_variables()
         variables = _references.without_unused(self._variables, expression, optional=of_roles)
         # A copy of the templar would look for each filter again.
-        with templar.set_temporary_context(available_variables=variables):
+        variables_of_the_task = templar.available_variables
+        templar.available_variables = variables
+        try:
             _evaluate_reused_variables(templar, variables, expression)
             arguments = to_plain(templar.template(expression))
+        finally:
+            templar.available_variables = variables_of_the_task
         if not part.has_components:
             return arguments, [expression]
         templates = _templates.Templates(

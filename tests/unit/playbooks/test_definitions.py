@@ -73,6 +73,7 @@ def test_one_rendering_serves_to_compare_plan_apply_and_verify_and_is_not_readab
     (unit,) = list_sent_units(run, "kube-scheduler")
     assert "A default of another role: /var/lib/etcd" in unit
     assert (tmp_path / "count").read_text() == "rendered\n"
+    assert "DEPRECATION WARNING" not in run.output
     assert stored
     for text in [*stored, run.output]:
         assert "PRIVATE KEY" not in text
