@@ -38,7 +38,9 @@ from tests.cluster.workload import Workload
 
 KUBERNETES = lab_versions.DEFAULT["kubernetes"]
 ETCD = lab_versions.ETCD[lab_versions.minor(KUBERNETES)]
-MAX_MODULES = 30
+# For the summary, a master reads the applications before the first drain and after the last one.
+APPLICATION_READS = 2
+MAX_MODULES = 30 + APPLICATION_READS
 # Caches of file digests. Check mode updates them too.
 CACHE_FILES = ("/var/lib/quorate/digests.json", "/var/lib/quorate/artifact_digests.json")
 
