@@ -102,7 +102,7 @@ def certificates(machine: Machine) -> list[str]:
 
 
 def text(machine: Machine, path: str) -> str:
-    return machine.run("openssl", "x509", "-noout", "-text", "-in", path)
+    return machine.run("openssl", "x509", "-noout", "-text", "-nameopt", "oneline", "-in", path)
 
 
 def test_check_mode_on_a_new_host(machine: Machine) -> None:

@@ -341,7 +341,7 @@ def test_names_in_a_request_are_ignored(host: Host) -> None:
     evil = b"[req]\ndistinguished_name = n\nprompt = no\nreq_extensions = e\n[n]\nO = system:masters\nCN = evil\n[e]\nsubjectAltName = DNS:evil\n"
     with mock.patch.object(_apply, "_build_request_configuration", return_value=evil):
         host.run()
-    arguments = ["openssl", "x509", "-noout", "-text", "-in", str(host.path("server.crt"))]
+    arguments = ["openssl", "x509", "-noout", "-text", "-nameopt", "oneline", "-in", str(host.path("server.crt"))]
     text = subprocess.run(arguments, capture_output=True, text=True, check=True).stdout
     assert "CN = server" in text
     assert "evil" not in text

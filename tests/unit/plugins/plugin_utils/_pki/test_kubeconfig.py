@@ -75,7 +75,9 @@ def test_contexts_and_client_certificate(
     arguments = ["openssl", "verify", "-purpose", "sslclient", "-CAfile", str(tmp_path / "ca"), str(tmp_path / "crt")]
     assert subprocess.run(arguments, check=False).returncode == 0
     subject = subprocess.run(
-        ["openssl", "x509", "-noout", "-subject", "-in", str(tmp_path / "crt")], capture_output=True, check=True
+        ["openssl", "x509", "-noout", "-subject", "-nameopt", "oneline", "-in", str(tmp_path / "crt")],
+        capture_output=True,
+        check=True,
     )
     assert b"O = quorate:admins, CN = admin" in subject.stdout
 

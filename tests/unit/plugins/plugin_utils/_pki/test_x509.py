@@ -52,7 +52,7 @@ def test_openssl_verifies_signed_certificates(tmp_path: Path, key_type: str) -> 
     for purpose in ("sslserver", "sslclient"):
         strict = ["-x509_strict", "-purpose", purpose, "-verify_ip", "192.0.2.1", "-verify_hostname", "m1"]
         assert ": OK" in openssl("verify", *strict, "-CAfile", str(tmp_path / "ca.crt"), str(tmp_path / "leaf.crt"))
-    text = openssl("x509", "-noout", "-text", "-in", str(tmp_path / "leaf.crt"))
+    text = openssl("x509", "-noout", "-text", "-nameopt", "oneline", "-in", str(tmp_path / "leaf.crt"))
     assert "DNS:localhost, DNS:m1, IP Address:192.0.2.1, IP Address:2001:DB8:0:0:0:0:0:1" in text
     assert "Subject: O = system:nodes, CN = system:node:m1" in text
     assert "CA:FALSE" in text
