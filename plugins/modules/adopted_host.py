@@ -16,7 +16,7 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._internal
 options:
-  new_record:
+  admission:
     description: What a new record says about the cluster.
     type: dict
     suboptions:
@@ -128,7 +128,7 @@ HOST_OPTION_TYPES = {
 }
 
 ARGUMENT_SPEC: dict[str, Any] = {
-    "new_record": {
+    "admission": {
         "type": "dict",
         "options": {
             "daemon_sets": {"type": "list", "elements": "str", "required": True},
@@ -148,7 +148,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "state": {"type": "str", "required": True, "choices": ["observed", *PLANNERS]},
 }
 REQUIRED_BY_STATE = {
-    "begun": ["new_record"],
+    "begun": ["admission"],
     "staged": ["stage"],
     "vacated": ["part"],
     "reinstated": ["part"],

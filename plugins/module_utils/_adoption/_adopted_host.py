@@ -104,12 +104,12 @@ class AdoptedHost:
         """Copy the configuration, write the record, and put the packages of kubeadm on hold."""
         unheld = _services.find_unheld_packages()
         record = read_record()
-        new_record = self._options["new_record"]
+        admission = self._options["admission"]
         if record is None:
             parts = _model.PARTS if self._host["is_master"] else [_model.NODE]
             to_copy = list(_copies.find_files(_copies.SHARED))
             new_record = {
-                **new_record,
+                **admission,
                 "stage": _model.BEGUN,
                 "owners": dict.fromkeys(parts, _model.KUBEADM),
                 "held": unheld,
@@ -121,7 +121,7 @@ class AdoptedHost:
             yield make_step(f"copy the configuration to {_copies.DIRECTORY}", _copies.save, *to_copy)
             yield make_step("record the adoption", _files.write_json, _model.RECORD, new_record)
         else:
-            surveyed_fields = new_record if new_record["fixed"] else {}
+            surveyed_fields = admission if admission["fixed"] else {}
             held = sorted({*record["held"], *unheld})
             yield from self._plan_record_update("the adoption", **surveyed_fields, stage=_model.BEGUN, held=held)
         yield from _services.plan_apt_mark("hold", unheld)

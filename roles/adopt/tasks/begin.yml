@@ -16,7 +16,7 @@
   quorate.kubernetes.adopted_host:
     host: "{{ __adopt_host }}"
     state: begun
-    new_record:
+    admission:
       since: "{{ now().timestamp() | int }}"
       fixed: "{{ __adopt_compared.frozen_settings[inventory_hostname] if __adopt_plan.needs_survey else {} }}"
       daemon_sets: "{{ __adopt_daemon_sets }}"
