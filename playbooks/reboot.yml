@@ -70,10 +70,9 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Run the steps after the reboot
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.reboot
-        tasks_from: resume
+    - name: Run the steps of the plan
+      ansible.builtin.import_tasks: tasks/steps.yml
+      vars: {__cluster_stages: [resume_reboot], __cluster_mode: in_order}
 
 - name: Record which hosts have to reboot
   hosts: "{{ lookup('quorate.kubernetes.plan', 'order.reboot_hosts.hosts') }}"
@@ -103,52 +102,9 @@
       vars:
         __fail_on_lost_connection: true
       block:
-        - name: Run the hook before_host
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.cluster
-            tasks_from: run_hook
-          vars:
-            __cluster_hook: before_host
-            hook_step: reboot_hosts
-          when: "'before_host' in cluster_topology.hooks"
-
-        - name: Check that etcd and the API can do without the host
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.reboot
-            tasks_from: check
-
-        - name: Drain the node
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.workers
-            tasks_from: drain
-          when: inventory_hostname in cluster_topology.nodes
-
-        - name: Upgrade the packages
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.reboot
-            tasks_from: upgrade_packages
-
-        # Again, because the steps before can take minutes.
-        - name: Check that etcd and the API can still do without the host
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.reboot
-            tasks_from: check
-
-        - name: Reboot the host, and wait until its components are ready
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.reboot
-            tasks_from: reboot
-
-        - name: Uncordon the node
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.workers
-            tasks_from: uncordon
-          when: inventory_hostname in cluster_topology.nodes
-
-        - name: Run the hook after_host, and record that the host is finished
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.reboot
-            tasks_from: finish
+        - name: Run the steps of the plan
+          ansible.builtin.import_tasks: tasks/steps.yml
+          vars: {__cluster_stages: [reboot_host], __cluster_mode: in_order}
       rescue:
         - name: Record the failure
           ansible.builtin.include_role:

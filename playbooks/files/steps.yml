@@ -171,6 +171,25 @@ restart_node:
   - {name: Test the canary, run: smoke_test/test_canary, hosts: changes.canaries}
   - {name: Run the hook after_host, run: cluster/after_node, hosts: order.restart_nodes.hosts, needs: run.has_after_host_hook}
 
+# Likewise.
+reboot_host:
+  - {name: Run the hook before_host, run: reboot/before_host, hosts: order.reboot_hosts.hosts, needs: run.has_before_host_hook}
+  - {name: Check that etcd and the API can do without the host, run: reboot/check, hosts: order.reboot_hosts.hosts}
+  - {name: Drain the node, run: workers/drain_node, hosts: order.drain_nodes, unless: run.has_drain_hook}
+  - {name: Drain the node between its hooks, run: workers/drain, hosts: order.drain_nodes, needs: run.has_drain_hook}
+  - {name: Upgrade the packages, run: reboot/upgrade_packages, hosts: order.reboot_hosts.hosts}
+  # Again, because the steps before can take minutes.
+  - {name: Check that etcd and the API can still do without the host, run: reboot/check, hosts: order.reboot_hosts.hosts}
+  - {name: Reboot the host, run: reboot/reboot, hosts: order.reboot_hosts.hosts}
+  - {name: Uncordon the node, run: workers/uncordon, hosts: cluster.nodes}
+  - {name: Run the hook after_host, run: reboot/after_host, hosts: order.reboot_hosts.hosts, needs: run.has_after_host_hook}
+  - {name: Record that the host is finished, run: reboot/finish, hosts: order.reboot_hosts.hosts}
+
+resume_reboot:
+  - {name: Wait for the host of an interrupted run, run: reboot/resume, hosts: changes.resume_reboot}
+  - {name: Run the hook after_host, run: reboot/after_host, hosts: changes.resume_reboot, needs: run.has_after_host_hook}
+  - {name: Record that the host is finished, run: reboot/finish, hosts: changes.resume_reboot}
+
 pools:
   - {name: Report the nodes that failed, run: upgrade/report_failure, once: run.failed_nodes}
   # Its preview has tasks of its own, because the batches depend on machines that come and go. A plan must not.

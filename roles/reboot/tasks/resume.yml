@@ -3,6 +3,3 @@
   quorate.kubernetes.components_info:
     required: true
     wait: "{{ reboot_timeout }}"
-
-- name: Finish the host
-  ansible.builtin.import_tasks: finish.yml

@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 import json
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Callable, Mapping
@@ -293,6 +294,7 @@ def test_hosts_reboot_one_after_the_other_behind_checks(reboot: Callable[..., Ru
     ]
     assert "kubelet: restarted on" in run.output
     assert "WARNING" not in run.output
+    assert re.findall(r"TASK \[[^]]*Run the hook", run.output) == []
 
 
 def test_other_api_servers_are_checked_even_if_this_one_was_down(reboot: Callable[..., Run]) -> None:
