@@ -15,15 +15,21 @@ from typing import Any
 
 import pytest
 
+from lab import paths, platform
+from lab.cloud import Cloud
+from lab.podman import Lab
 from lab.versions import NEWEST
 from tests.cluster.api import Api
 from tests.cluster.background import BackgroundThreads
 from tests.cluster.playbook import Run, assert_ok, run_playbook
+from tests.cluster.pools import Pools
 from tests.cluster.power import PowerSupply
+from tests.cluster.ssh import pipe_file
 from tests.cluster.wait import wait_until_empty
-from tests.cluster.workload import NAMESPACE, PODS, Workload, is_ready
+from tests.cluster.workload import IMAGE_COMMANDS, NAMESPACE, PODS, Workload, is_ready
 
 WORKERS = ("w1", "w2")
+MACHINES = ("web-1", "web-2")
 APPLICATIONS = {"two": ("Deployment", 2, 30101), "three": ("StatefulSet", 3, 30102), "one": ("Deployment", 1, 30103)}
 """The kind, the replicas and the node port of each."""
 REBOOT_ALL = "--extra-vars=reboot_all=true"
@@ -207,3 +213,53 @@ def test_application_that_no_node_takes_again_is_named(
     with PowerSupply(["w2"]):
         run = assert_ok(run_playbook("reboot", REBOOT_ALL, "--limit=w2", inventory=inventory))
     assert read_section(run, WERE_DOWN) == read_section(run, ARE_DOWN) == {"lost"}, run.last_lines
+
+
+def describe_pool(pools: Pools, **settings: Any) -> str:
+    web = {"network": "192.168.77.0/24", "maximum": 2, "architectures": [platform.architecture()], "settings": settings}
+    return "--extra-vars=" + json.dumps({"artifacts_mirror": pools.cloud.mirror, "cluster_pools": {"web": web}})
+
+
+@pytest.fixture
+def pools(inventory: Path, find_program: Callable[..., Path]) -> Iterator[Pools]:
+    """A pool of two machines, which have the image of the applications."""
+    lab = Lab(cache=paths.cache(), architecture=platform.architecture())
+    with Cloud(lab, inventory=inventory).served() as cloud:
+        pools = Pools(inventory, cloud=cloud)
+        assert_ok(run_playbook("site", describe_pool(pools), inventory=inventory))
+        assert_ok(run_playbook("user_data", describe_pool(pools), inventory=inventory))
+        for name in MACHINES:
+            pools.boot(name)
+        _list_images, import_image = IMAGE_COMMANDS["containerd"]
+        for name in MACHINES:
+            pools.wait_for(name)
+            pipe_file(pools.addresses()[name], file=find_program("agnhost", "agnhost.tar"), command=import_image)
+        yield pools
+
+
+def list_nodes_of_pods(api: Api) -> set[str]:
+    return {pod["spec"].get("nodeName") for pod in list_pods(api)}
+
+
+def test_update_and_removal_of_pool_nodes(
+    measure: Measure, pools: Pools, inventory: Path, api: Api, kubectl: Callable[..., str]
+) -> None:
+    """The removal drains both nodes together."""
+    kubectl("drain", *WORKERS, "--ignore-daemonsets")
+    wait_for_applications(api)
+    assert list_nodes_of_pods(api) <= set(MACHINES)
+
+    changed = describe_pool(pools, node_sysctls={"net.ipv4.tcp_keepalive_time": 777})
+    with measure("update of a pool") as client:
+        run = assert_ok(run_playbook("site", changed, "--extra-vars=workers_drain=true", inventory=inventory))
+    assert [name for name in MACHINES if f"Drain {name}" not in run.output] == []
+    assert (client.down, client.failures) == (set(), [])
+
+    kubectl("uncordon", *WORKERS)
+    leaving = f"--extra-vars=remove_hosts={','.join(MACHINES)}"
+    with measure("remove") as client:
+        assert_ok(run_playbook("remove", changed, leaving, inventory=inventory))
+    assert (client.down, client.failures) == (set(), [])
+    assert list_nodes_of_pods(api) <= set(WORKERS)
+    assert pools.nodes() == {}
+    assert_ok(run_playbook("site", inventory=inventory))
