@@ -97,6 +97,7 @@ action_groups:
     - timer
     - timer_check
     - topology
+    - trust_store
     - units_info
     - upgrade_info
     - user_data
@@ -137,6 +138,7 @@ plugin_routing:
     stored_objects_info: {action_plugin: quorate.kubernetes.host_module}
     timer: {action_plugin: quorate.kubernetes.host_module}
     timer_check: {action_plugin: quorate.kubernetes.host_module}
+    trust_store: {action_plugin: quorate.kubernetes.host_module}
     # Deprecated names. docs/reference/deprecated.md lists them.
     group_host:
       deprecation: {removal_version: 2.0.0, warning_text: Use ansible.builtin.add_host.}

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import datetime
+import functools
 import subprocess
 import time
 from pathlib import Path
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
 NEW_KEY = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes")
 CONFIG = """
@@ -34,11 +38,21 @@ def openssl(*arguments: object, text: str = "") -> str:
     return subprocess.run(command, input=text, capture_output=True, text=True, check=True).stdout
 
 
+@functools.cache
+def make_ca(name: str, *, days: int = 4000) -> str:
+    """Return the certificate of a CA that signs nothing. It needs no openssl command."""
+    key = _x509.make_key("ecdsa-p256")
+    now = datetime.datetime.now(datetime.timezone.utc)
+    return _x509.dump_bundle([_x509.make_authority(name, key, days=days, now=now)])
+
+
 class CompanyRoot:
     def __init__(self, folder: Path, name: str = "example-root") -> None:
         self.certificate = folder / f"{name}.crt"
         self._key = folder / f"{name}.key"
         self._config = folder / f"{name}.cnf"
+        if self.certificate.exists():
+            return
         openssl(
             "req",
             "-x509",
@@ -72,3 +86,11 @@ class CompanyRoot:
         certificate = self.sign(request, path_length=path_length)
         (directory / "ca.crt").write_text(certificate + self.certificate.read_text())
         (directory / "trusted.crt").write_text(certificate)
+
+    def issue(self, subject: str, *, name: str) -> Path:
+        """Return a file with the key and a certificate for servers and clients. C(name) is like IP:192.0.2.1."""
+        path = self.certificate.with_suffix(".issued.pem")
+        extensions = ("-addext", f"subjectAltName={name}", "-addext", "basicConstraints=CA:false")
+        issuer = ("-CA", self.certificate, "-CAkey", self._key)
+        path.write_text(openssl("req", "-x509", *NEW_KEY, "-keyout", "-", "-subj", subject, *extensions, *issuer))
+        return path

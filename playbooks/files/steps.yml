@@ -42,6 +42,8 @@ fetch:
     plans: [programs]
 
 prepare:
+  # First, because the host may download binaries and packages through the proxy that has such a CA.
+  - {name: Change the trusted CAs, run: node/trust, hosts: survey.change_trust, compares: true}
   - {name: Install the binaries, run: artifacts/install, hosts: programs.hosts}
   - {name: Prepare the operating system, run: node/system, hosts: survey.prepare_system, compares: true}
   - name: Install the certificates

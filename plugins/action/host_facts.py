@@ -11,10 +11,12 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trusted_cas
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
@@ -75,6 +77,8 @@ class ActionModule(_host_action.HostAction):
             if purpose:
                 _new_hosts.record_observation(self.notes.task.host, is_empty=not observation.get("components"))
             observation["clock_skew"] = _compute_clock_skew(clock, sent_at=sent_at, received_at=received_at)
+            if purpose == "changes" and observation.get("trusted_cas", {}) != self._hash_trusted_cas(task_vars):
+                observation["trusts_other_cas"] = True
             result["warnings"] = [
                 f"{task_vars['inventory_hostname']}: {warning}" for warning in _fitness.find_warnings(observation)
             ]
@@ -87,6 +91,12 @@ class ActionModule(_host_action.HostAction):
                 group_names = select_groups(observation, versions=versions, kinds=kinds)
                 result.update(_groups.add_to_groups(self, task_vars, group_names))
         return _results.add_deprecated_names("host_facts", result)
+
+    def _hash_trusted_cas(self, task_vars: Mapping[str, Any]) -> dict[str, str]:
+        if _trusted_cas.VARIABLE not in task_vars:
+            return {}
+        expression = _ansible.trust_as_template("{{ node_trusted_cas | quorate.kubernetes.trusted_cas }}")
+        return _trust_store.compute_digests(self._templar.template(expression))
 
     def _build_options(self, purpose: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Return the options of the module that a purpose, such as C(status), stands for."""

@@ -21,6 +21,14 @@ class ActionModule(_host_action.HostAction):
         if result.get("changed") and not result.get("failed"):
             if module in ("etcd_access", "flannel_network"):
                 self._note_etcd_change(module, result)
+            elif module == "trust_store":
+                self.notes.add(
+                    kind="system",
+                    name="trusted CAs",
+                    action="change",
+                    content=self._task.args,
+                    details=result.get("plan") or (),
+                )
             elif module == "host_reset" and self._task.args.get("pods_only"):
                 self._note_ended_pods()
                 result = _observation.with_updated_facts(result, task_vars)

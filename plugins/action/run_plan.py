@@ -132,7 +132,10 @@ class Planner:
         """Leave all hosts but masters and members of etcd to the next survey."""
         survey = _decide.without_unchanged(plan.survey, set(plan.survey.hosts).difference(plan.cluster.lock))
         prepare_system = [name for name in survey.prepare_system if name in plan.cluster.lock]
-        survey = dataclasses.replace(survey, prepare_system=prepare_system, maybe_unchanged=[], has_addons=False)
+        change_trust = [name for name in survey.change_trust if name in plan.cluster.lock]
+        survey = dataclasses.replace(
+            survey, prepare_system=prepare_system, change_trust=change_trust, maybe_unchanged=[], has_addons=False
+        )
         return dataclasses.replace(plan, survey=survey)
 
     def skip_unchanged_workers(self, plan: _model.Plan) -> _model.Plan:

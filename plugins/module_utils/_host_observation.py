@@ -331,6 +331,7 @@ class Sections(TypedDict, total=False):
     overrides: dict[str, Overrides]  # by component; only if there are any
     # The journal line that shows it, for each container runtime with damaged data. Only if there is one.
     runtime_damage: dict[str, str]
+    trusted_cas: dict[str, str]  # the digest of each file of the collection in the trust store; only if there are any
     lost_address: str  # the address that etcd or kubelet is set up for; only if no interface has it
     restarts: dict[str, Restart]  # what this run has restarted
 
@@ -346,3 +347,4 @@ class Observation(Sections, total=False):
 
     run: str  # as in the topology
     clock_skew: float  # seconds that the clock of the host is ahead
+    trusts_other_cas: bool  # than those of node_trusted_cas; only if it does

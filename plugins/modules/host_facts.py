@@ -301,6 +301,10 @@ ansible_facts:
           description: Internal. The address that etcd or kubelet is set up for.
           returned: if no interface has it
           type: str
+        trusted_cas:
+          description: Internal. The digest of each file that the collection has added to the trust store.
+          returned: if there is one
+          type: dict
         runtime_damage:
           description:
             - Internal. For each container runtime with damaged data, the line of its journal that shows it.
@@ -398,6 +402,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
     _host,
     _platform,
     _system,
+    _trust_store,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
@@ -487,6 +492,8 @@ def observe(params: dict[str, Any]) -> Report:
     }
     if records and (address := _lost_address.observe(observation["system"]["addresses"])):
         observation["lost_address"] = address
+    if trusted_cas := _trust_store.observe():
+        observation["trusted_cas"] = trusted_cas
     _add_optional_sections(observation, params, records=records, installed=installed)
     digests.save()
     return observation

@@ -129,7 +129,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _trust_store
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_apply, _reset_plan
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -146,18 +146,21 @@ ARGUMENT_SPEC: dict[str, Any] = {
 LOCKS = ("components", "certificates", "artifacts")
 
 
-def reset_host(reset: _host_reset.HostReset, *, apply: bool, result: dict[str, Any]) -> None:
+def reset_host(reset: _host_reset.HostReset, *, pods_only: bool, apply: bool, result: dict[str, Any]) -> None:
     """Plan and apply the reset, while no other module can change the host."""
     with ExitStack() as locks:
         if apply:
             for name in LOCKS:
                 locks.enter_context(_files.hold_lock(name))
         steps = reset.plan()
-        plan = [str(step) for step in steps]
-        result.update(plan=plan, changed=bool(steps), diff=_diff.format_plan(plan))
+        trust_steps = [] if pods_only else _trust_store.converge({}, apply=False)
+        plan = [*map(str, steps), *trust_steps]
+        result.update(plan=plan, changed=bool(plan), diff=_diff.format_plan(plan))
         if apply:
             try:
                 reset.apply(steps)
+                if trust_steps:
+                    _trust_store.converge({})
             finally:
                 _reset_apply.remove_locks()
 
@@ -167,7 +170,7 @@ def main() -> None:
     reset = _host_reset.HostReset(module.params)
     result: dict[str, Any] = {"changed": False, "plan": [], "backed_up": reset.backed_up}
     with module.failing_on(_host.HostError, _reset_plan.ResetError, prefix="Resetting this host failed", result=result):
-        reset_host(reset, apply=not module.check_mode, result=result)
+        reset_host(reset, pods_only=module.params["pods_only"], apply=not module.check_mode, result=result)
         if module.params["pods_only"] and not module.check_mode:
             # Otherwise the module components would take the stopped units for running.
             records = _observe.read_records()

@@ -43,8 +43,7 @@ def config(kinds: list[str], **settings: Any) -> Any:
 def secrets(**settings: Any) -> str:
     """The content of the file with headers and TLS settings."""
     variables = role_variables(["node"], **settings)
-    [component] = variables["__log_shipper_components"]
-    return str(templar_with(variables).template(component["files"][1]["secret"]))
+    return str(templar_with(variables).template(variables["__log_shipper_files"][1]["secret"]))
 
 
 @dataclass(frozen=True)

@@ -19,6 +19,7 @@ from typing import Any
 
 import yaml
 
+from tests.company_root import make_ca
 from tests.manual import names, pages, reader, shell
 from tests.manual.pages import ROOT, Block
 
@@ -44,6 +45,7 @@ KINDS = {
 ANSIBLE = ("ansible", "ansible-galaxy", "ansible-inventory", "ansible-playbook", "ansible-vault")
 # The reader's secrets: variables of a vault, and the content of files and environment variables.
 SECRET = re.compile(r"\{\{ *(vault_\w+|lookup\(['\"](ansible\.builtin\.)?(env|file)['\"][^{}]*?) *\}\}")
+CERTIFICATE = re.compile(r"\{\{ *lookup\([^{}]*\.crt'\) *\}\}")
 FOREIGN_MODULE = re.compile(r"^([ -]*)(?!ansible\.builtin\.|quorate\.)\w+\.\w+\.\w+:", re.MULTILINE)
 STAND_IN = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "stand-in", "namespace": "default"}}
 
@@ -186,7 +188,8 @@ def _kind(block: Block) -> str | None:
 
 def _content(block: Block) -> str:
     """The text of a block, with stand-ins for what only the reader has."""
-    text = SECRET.sub("a-secret-of-the-reader", block.text)
+    text = CERTIFICATE.sub(make_ca("of-the-reader").replace("\n", " "), block.text)
+    text = SECRET.sub("a-secret-of-the-reader", text)
     return FOREIGN_MODULE.sub(r"\1ansible.builtin.debug:", text) if _kind(block) == "playbook" else text
 
 

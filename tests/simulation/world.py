@@ -12,6 +12,7 @@ from pathlib import Path
 from unittest import mock
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from tests.company_root import make_ca
 from tests.simulation import keys, view
 from tests.simulation.steps import FIRST, HOST_VERBS, Setup, Step
 from tests.simulation.view import Outcome, View
@@ -29,6 +30,7 @@ SETTINGS: dict[str, Callable[[str], dict]] = {
     "minor": lambda minor: {"cluster_version": _component_table.versions(minor)["kubernetes"]},
     "drain": lambda word: {"workers_drain": word, "workers_drain_surge": word},
     "reserve": lambda word: {"workers_reserve_resources": word},
+    "trusted_cas": lambda number: {"node_trusted_cas": [make_ca(f"proxy-{index}") for index in range(int(number))]},
     "token_version": lambda number: {"cluster_pools": {"web": {**POOL, "token_version": int(number)}}},
 }
 GROUPS = {"m": "masters", "w": "workers", "s": "etcd_spares"}

@@ -33,7 +33,11 @@ class SystemSettings(TypedDict):
     refuses: bool
 
 
-class DefinitionContent(TypedDict):
+class _OptionalContent(TypedDict, total=False):
+    trusted_cas: dict[str, str]
+
+
+class DefinitionContent(_OptionalContent):
     """All that the machines of a pool have in common.
 
     Attributes:
@@ -49,6 +53,7 @@ class DefinitionContent(TypedDict):
         system: see C(SystemSettings).
         programs: the options of the module artifacts, by architecture.
         components: the options of each component, with placeholders for the machine's name, address and resolver.
+        trusted_cas: the CAs for the trust store of the operating system, by file name; only if there are any.
     """
 
     network: str

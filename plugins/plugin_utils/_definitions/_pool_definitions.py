@@ -72,6 +72,7 @@ class PoolRenderer:
                 "{} | quorate.kubernetes.merge_settings(node_packages, node_extra_packages)"
             )
             system = to_plain(machine.evaluate(SYSTEM))
+            trusted_cas = to_plain(machine.evaluate("node_trusted_cas | quorate.kubernetes.trusted_cas"))
         except _stand_in.UnknownValueError as error:
             raise _component_definitions.DefinitionError(
                 f"The pool {self._name} reads {error} in a variable or a template. "
@@ -79,7 +80,7 @@ class PoolRenderer:
                 "Give the variable a fixed value in settings of the pool, or name another template there."
             ) from None
         packages = _system_packages.list_needed(self._topology, kinds=artifacts["kinds"], of_node=node_packages)
-        return {
+        content: DefinitionContent = {
             "network": self._pool["network"],
             "name_command": self._pool["name_command"],
             "servers": list(api["servers"].values()) if api["balanced"] else [api["local"]],
@@ -105,6 +106,10 @@ class PoolRenderer:
             },
             "components": to_plain(components),
         }
+        # An empty entry would give every pool a new revision.
+        if trusted_cas:
+            content["trusted_cas"] = trusted_cas
+        return content
 
     def _read_trust_bundle(self, bundle: Mapping[str, Any]) -> str:
         if bundle.get("chain"):

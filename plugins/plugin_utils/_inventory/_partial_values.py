@@ -9,12 +9,13 @@ _upstream/_partial_settings.py has those of kubelet and etcd.
 
 from __future__ import annotations
 
+import datetime
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _value_types
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trusted_cas, _value_types
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flag_checks import API_SERVER, CONTROLLERS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _text_formats
@@ -35,8 +36,11 @@ def find_warnings(inventory: Inventory) -> list[str]:
         for name in RESOURCES:
             resources = inventory.get_variable(master, name, {})
             warnings += _check_resources(name, resources, default=inventory.host_defaults.get(name) or {})
+    trusted_cas: set[str] = set()
     for host in inventory.hosts:
+        trusted_cas.update(inventory.get_variable(host, _trusted_cas.VARIABLE, ()))
         warnings += _check_journald(inventory.get_variable(host, "node_journald_config", {}))
+    warnings += _trusted_cas.find_expired(sorted(trusted_cas), now=datetime.datetime.now(datetime.timezone.utc))
     return list(dict.fromkeys(warnings))
 
 

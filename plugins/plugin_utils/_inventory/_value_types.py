@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _command_line,
     _text_values,
+    _trusted_cas,
     _variable_rules,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._empty_values import Spec
@@ -323,6 +324,7 @@ STRUCTURES: Mapping[str, Spec] = {
     "node_extra_packages": {"entries": {"type": "str"}, "example": "{iscsiadm: open-iscsi}"},
     "node_labels": LABELS,
     "node_taints": TAINTS,
+    "node_trusted_cas": {"prepare": _trusted_cas.parse, "example": _trusted_cas.EXAMPLE},
     "node_unit_templates": {"entries": {"type": "path"}, "example": "{node-exporter: /path/to/unit.j2}"},
     "pki_renew": NAMES,
     "pki_user_groups": NAMES,

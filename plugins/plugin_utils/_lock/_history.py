@@ -62,6 +62,7 @@ _PHRASES = {
     "restored_objects": "restored Kubernetes objects",
     "systemd_service": "changed systemd services",
     "timer": "changed systemd timers",
+    "trust_store": "changed the trusted CAs",
 }
 """What a module has done, if its name does not say what it changes."""
 

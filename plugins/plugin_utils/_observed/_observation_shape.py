@@ -144,6 +144,7 @@ OPTIONAL_SECTIONS = {
         "outdated_pods",
         "overrides",
         "runtime_damage",
+        "trusted_cas",
     )
 }
 REQUIRED_SECTIONS = {name: shape for name, shape in SECTIONS.items() if name not in (*OPTIONAL_SECTIONS, "restarts")}

@@ -39,7 +39,7 @@ class PoolProgram:
 
 
 def load(name: str) -> PoolProgram:
-    """Collect the sources of a program. C(name) is C(agent) or C(approver)."""
+    """Collect the sources of a program. C(name) is C(agent), C(trusting_agent) or C(approver)."""
     modules = _read_modules(f"from {PACKAGE}.module_utils._pools._{name} import main\n\nmain()\n")
     files = {}
     for module_name, module in modules.items():

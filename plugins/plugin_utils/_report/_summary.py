@@ -58,6 +58,7 @@ PHRASES = {
     ("pools", "nodes"): "{action} nodes of pools",
     ("program", "links"): "link the binaries",
     ("system", "packages and firewall"): "prepare packages and firewall",
+    ("system", "trusted CAs"): "change the trusted CAs",
 }
 
 

@@ -157,6 +157,7 @@ def survey_hosts(
         etcd=_merge_hosts(with_quorum, topology["etcd"]),
         with_quorum=with_quorum,
         other_version=other_version,
+        change_trust=[name for name, observation in observations.items() if observation.get("trusts_other_cas")],
         prepare_system=prepare_system,
         with_options=[name for name in members if _has_options(topology, name, observations[name])],
         has_addons=bool(topology.get("addons")) or any(_has_addon_records(observations[name]) for name in masters),

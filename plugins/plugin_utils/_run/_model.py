@@ -94,6 +94,7 @@ class Survey:
     canaries: Hosts = ()  # of an earlier run, which have yet to pass the smoke test
     maybe_canaries: Hosts = ()  # the same, and the workers in the limit that have not reported their Node
     workers_without_node: Hosts = ()  # have answered without their Node: they are new, reinstalled or cut off
+    change_trust: Hosts = ()  # trust other CAs than node_trusted_cas
     prepare_system: Hosts = ()  # lack a command, or run a firewall
     with_options: Hosts = ()  # only run etcd, and have or want optional components
     with_events: Hosts = ()  # their member of the etcd for Events is compared

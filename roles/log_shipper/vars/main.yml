@@ -13,19 +13,21 @@ __log_shipper_components:
     user: log-shipper
     directories:
       - path: /etc/kubernetes/log-shipper
-    files:
-      - path: /etc/kubernetes/log-shipper/config.yaml
-        content: "{{ __log_shipper_config | quorate.kubernetes.merge_settings(log_shipper_config) | to_nice_yaml(indent=2) }}"
-        mode: "0600"
-        owner: log-shipper
-      # The collector merges it with the file above.
-      - path: /etc/kubernetes/log-shipper/secrets.yaml
-        # The collector would replace ${NAME}.
-        secret: "{{ __log_shipper_secrets | to_nice_yaml(indent=2) | replace('$', '$$') }}"
-        mode: "0600"
-        owner: log-shipper
+    files: "{{ __log_shipper_files + node_trusted_cas | default([]) | quorate.kubernetes.trust_inputs('/etc/kubernetes/log-shipper') }}"
     ready:
       url: http://127.0.0.1:8888/metrics
+
+__log_shipper_files:
+  - path: /etc/kubernetes/log-shipper/config.yaml
+    content: "{{ __log_shipper_config | quorate.kubernetes.merge_settings(log_shipper_config) | to_nice_yaml(indent=2) }}"
+    mode: "0600"
+    owner: log-shipper
+  # The collector merges it with the file above.
+  - path: /etc/kubernetes/log-shipper/secrets.yaml
+    # The collector would replace ${NAME}.
+    secret: "{{ __log_shipper_secrets | to_nice_yaml(indent=2) | replace('$', '$$') }}"
+    mode: "0600"
+    owner: log-shipper
 
 __log_shipper_audit_directory: "{{ masters_audit_directory | default('/var/log/kubernetes/kube-apiserver') }}"
 

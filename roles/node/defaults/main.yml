@@ -14,6 +14,9 @@ node_extra_packages: {}
 # Whether missing packages come from the bundle, if artifacts_bundle names one that has packages. Otherwise the host uses its own repositories.
 node_packages_from_bundle: true
 
+# CAs that the host and its container runtime trust, such as that of a proxy or a registry. Each entry is the text of a PEM file.
+node_trusted_cas: []
+
 # Seconds to wait while another process, such as an automatic update, holds a lock of the package manager.
 node_package_lock_timeout: 1800
 

@@ -38,6 +38,13 @@ argument_specs:
           - Whether missing packages come from the bundle, if C(artifacts_bundle) names one that has packages. Otherwise the host uses its own repositories.
         type: bool
         default: true
+      node_trusted_cas:
+        description:
+          - CAs that the host and its container runtime trust, such as that of a proxy or a registry. Each entry is the text of a PEM file.
+          - A change restarts the container runtime and the log shipper. No client can log in to the cluster with these CAs.
+        type: list
+        elements: str
+        default: []
       node_package_lock_timeout:
         description:
           - Seconds to wait while another process, such as an automatic update, holds a lock of the package manager.

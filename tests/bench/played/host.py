@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _member_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
 from tests import observations
 from tests.bench.played import witness
@@ -99,6 +100,8 @@ class Host(Server):
         }
         if "kubelet" in state["components"]:
             observation["outdated_pods"] = state.get("outdated_pods", {})
+        if state.get("trusted_cas"):
+            observation["trusted_cas"] = state["trusted_cas"]
         if lost := _lost_address.find_in_units(state["contents"], [state["address"]]):
             observation["lost_address"] = lost
         if given.get("addons") and not self.api_problem():
@@ -157,6 +160,13 @@ class Host(Server):
         }
         files = {**removed, **self.state["files"]}
         return {**result, "observation": {"components": self.state["components"], "files": files, "restarts": restarts}}
+
+    def trust_store(self, given):
+        wanted = _trust_store.compute_digests(given["cas"])
+        changed = wanted != self.state.get("trusted_cas", {})
+        if not given.get(CHECK):
+            self.state["trusted_cas"] = wanted
+        return {"changed": changed, "plan": ["run update-ca-certificates"] if changed else []}
 
     def components_info(self, given):
         causes = {

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import io
 import json
 import os
 import re
@@ -17,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _machine
 from tests import checkout
+from tests.company_root import make_ca
 
 FAKE_ACTION = """
 import json
@@ -76,6 +78,7 @@ COMMON = {
                 "container_runtime_registries": {"registry.example.com": {"username": "me", "password": PASSWORD}},
                 "node_firewall_networks": "10.0.0.0/16,192.0.2.0/24",
                 "container_runtime_static": True,
+                "node_trusted_cas": make_ca("Example Proxy"),
             },
         },
     },
@@ -168,6 +171,16 @@ def files_of(published, pool, name="web-1"):
     definition = json.loads(published[2][f"quorate-pool-{pool}"]["definition.json"])
     components = _machine.build_components(definition, name=name, address="10.0.1.7", resolver="/etc/resolv.conf")
     return {file.path: file.content for component in components for file in component.list_written_files()}
+
+
+def test_only_a_pool_with_trusted_cas_gets_them_and_their_agent(published):
+    secrets = {pool: published[2][f"quorate-pool-{pool}"] for pool in ("web", "private")}
+    [(name, text)] = json.loads(secrets["private"]["definition.json"])["trusted_cas"].items()
+    assert text == make_ca("Example Proxy")
+    assert files_of(published, "private")["/etc/containerd/trusted-cas.txt"] == f"{name}\n"
+    assert b"trusted" not in secrets["web"]["definition.json"]
+    for pool, agent in (("web", "._agent "), ("private", "._trusting_agent ")):
+        assert agent in zipfile.ZipFile(io.BytesIO(secrets[pool]["agent.zip"])).read("__main__.py").decode()
 
 
 def test_machine_gets_the_variables_of_all_and_its_own_values(published):

@@ -88,9 +88,7 @@ def test_credentials_are_only_in_the_secret_file(settings: dict[str, Any], expec
     templar = templar_with(variables)
     assert templar.template(variables["__log_shipper_secrets"]) == {"exporters": expected}
     assert "PEM" not in str(templar.template(variables["__log_shipper_config"]))
-    config, secrets = DataLoader().load_from_file(str(logs.ROLE / "vars/main.yml"))["__log_shipper_components"][0][
-        "files"
-    ]
+    config, secrets = DataLoader().load_from_file(str(logs.ROLE / "vars/main.yml"))["__log_shipper_files"]
     assert ("secret" in config, config["mode"]) == (False, "0600")
     assert ("secret" in secrets, secrets["mode"]) == (True, "0600")
 

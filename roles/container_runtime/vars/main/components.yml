@@ -21,6 +21,8 @@ __container_runtime_services: "{{ __container_runtime_containerd if container_ru
 __container_runtime_other: "{{ __container_runtime_crio if container_runtime_name == 'crio' else __container_runtime_docker }}"
 
 __container_runtime_common: "{{ container_runtime_name | quorate.kubernetes.container_runtime(**__container_runtime_options) }}"
+__container_runtime_shared_files: >-
+  {{ __container_runtime_common.files + node_trusted_cas | default([]) | quorate.kubernetes.trust_inputs('/etc/' ~ container_runtime_name) }}
 __container_runtime_options:
   registries: "{{ container_runtime_registries | quorate.kubernetes.as_declared('container_runtime_registries') }}"
   proxy: "{{ container_runtime_proxy | quorate.kubernetes.as_declared('container_runtime_proxy') }}"

@@ -29,7 +29,7 @@ __container_runtime_containerd:
     directories:
       - path: /etc/cni/net.d
     # containerd does not start without a file that it imports, so that is written first.
-    files: "{{ __container_runtime_binaries_files + __container_runtime_containerd_files + __container_runtime_common.files }}"
+    files: "{{ __container_runtime_binaries_files + __container_runtime_containerd_files + __container_runtime_shared_files }}"
     ready:
       paths:
         - "{{ container_runtime_socket }}"

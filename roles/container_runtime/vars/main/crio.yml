@@ -31,7 +31,7 @@ __container_runtime_crio:
     data_directories: ["{{ __container_runtime_crio_settings.crio.get('root', '') }}"]
     directories:
       - path: /etc/cni/net.d
-    files: "{{ __container_runtime_crio_files + __container_runtime_common.files }}"
+    files: "{{ __container_runtime_crio_files + __container_runtime_shared_files }}"
     ready:
       paths:
         - "{{ container_runtime_socket }}"

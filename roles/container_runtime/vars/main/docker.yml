@@ -17,7 +17,7 @@ __container_runtime_docker:
   - name: docker
     unit_template: "{{ container_runtime_docker_unit_template }}"
     data_directories: ["{{ __container_runtime_docker_settings.get('data-root', '') }}"]
-    files: "{{ __container_runtime_docker_files + __container_runtime_common.files }}"
+    files: "{{ __container_runtime_docker_files + __container_runtime_shared_files }}"
     ready:
       paths:
         - /run/docker.sock

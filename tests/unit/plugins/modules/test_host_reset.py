@@ -8,10 +8,11 @@ from __future__ import annotations
 import os
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _trust_store, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import (
     _host_reset,
     _reset_apply,
@@ -46,6 +47,7 @@ def calls(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[tuple[str, ..
         data=("/var/lib/etcd",),
         records=True,
     )
+    monkeypatch.setattr(_trust_store, "STORES", ())
     monkeypatch.setattr(_reset_observe, "observe", lambda _directories: observed)
     return recorded
 
@@ -55,7 +57,7 @@ def reset_with(*, apply: bool) -> tuple[_host_reset.HostReset, dict[str, Any]]:
         {"delete_data": False, "pods_only": False, "grace_period": 1.0, "runtime_directories": ["/var/lib/kubelet"]}
     )
     result: dict[str, Any] = {}
-    host_reset.reset_host(reset, apply=apply, result=result)
+    host_reset.reset_host(reset, pods_only=False, apply=apply, result=result)
     return reset, result
 
 
@@ -90,8 +92,25 @@ def test_pods_only_leaves_other_components_and_files(calls: list[tuple[str, ...]
         {"delete_data": False, "pods_only": True, "grace_period": 1.0, "runtime_directories": ["/var/lib/kubelet"]}
     )
     result: dict[str, Any] = {}
-    host_reset.reset_host(reset, apply=True, result=result)
+    host_reset.reset_host(reset, pods_only=True, apply=True, result=result)
     assert (calls, result["changed"]) == ([], False)
+
+
+@pytest.mark.usefixtures("calls")
+@pytest.mark.parametrize(
+    ("pods_only", "apply", "applied"), [(False, True, True), (False, False, False), (True, True, False)]
+)
+def test_only_a_whole_reset_removes_the_trusted_cas(
+    monkeypatch: pytest.MonkeyPatch, pods_only: bool, apply: bool, applied: bool
+) -> None:
+    monkeypatch.setattr(_trust_store, "converge", converge := mock.Mock(return_value=["remove the CA"]))
+    reset = _host_reset.HostReset(
+        {"delete_data": False, "pods_only": pods_only, "grace_period": 1.0, "runtime_directories": []}
+    )
+    result: dict[str, Any] = {}
+    host_reset.reset_host(reset, pods_only=pods_only, apply=apply, result=result)
+    assert ("remove the CA" in result["plan"]) is not pods_only
+    assert (mock.call({}) in converge.mock_calls) is applied
 
 
 def test_invalid_directory_fails_before_any_change(calls: list[tuple[str, ...]]) -> None:
@@ -99,5 +118,5 @@ def test_invalid_directory_fails_before_any_change(calls: list[tuple[str, ...]])
         {"delete_data": False, "pods_only": False, "grace_period": 1.0, "runtime_directories": ["/var/lib"]}
     )
     with pytest.raises(_reset_plan.ResetError):
-        host_reset.reset_host(reset, apply=True, result={})
+        host_reset.reset_host(reset, pods_only=False, apply=True, result={})
     assert calls == []

@@ -28,6 +28,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 
 KNOWN = _expressions.load_declared_variables()
+# No word is a certificate. test_trusted_cas.py has the spellings of this one.
+NAMES = [name for name in KNOWN.specs if name != "node_trusted_cas"]
 WORDS = ("web", "no", "1.10", "010", "a-b.example.com", "x/y")
 SUFFIXES = {
     "seconds": {"s": 1, "m": 60},
@@ -108,7 +110,7 @@ def walk(spec: Spec) -> Iterator[Spec]:
 
 @pytest.mark.parametrize("seed", range(8))
 def test_each_spelling_gives_the_same_value(seed: int) -> None:
-    for name in KNOWN.specs:
+    for name in NAMES:
         spec = {**KNOWN.get_type(name), "is_host_path": name in _variable_rules.HOST_PATHS}
         value = draw(spec, random.Random(f"{seed} {name}"))  # noqa: S311 - no secret
         for written in spell(value, spec):
@@ -138,7 +140,7 @@ def test_empty_option_is_left_out_unless_that_could_delete_something(empty: Any,
 
 
 def test_each_refusal_shows_a_form_that_is_accepted() -> None:
-    specs = [spec for name in KNOWN.specs for spec in walk(KNOWN.get_type(name)) if spec.get("type") != "raw"]
+    specs = [spec for name in NAMES for spec in walk(KNOWN.get_type(name)) if spec.get("type") != "raw"]
     for spec in specs:
         with pytest.raises(_value_reader.VariableError) as caught:
             _value_reader.read([[[True]]], spec, place="")

@@ -102,8 +102,9 @@ def test_two_imports_with_one_name_are_refused(sources):
         _program.load("agent")
 
 
-def test_python_3_9_imports_the_approver(tmp_path):
-    import_with_python_3_9("approver", _program.load("approver").build_archive(), tmp_path)
+@pytest.mark.parametrize("name", ["approver", "trusting_agent"])
+def test_python_3_9_imports_the_other_programs(name, tmp_path):
+    import_with_python_3_9(name, _program.load(name).build_archive(), tmp_path)
 
 
 @pytest.mark.parametrize(("definition_bytes", "is_compressed"), [(150_000, False), (750_000, True)])

@@ -1,0 +1,50 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: trusted_cas
+short_description: Name the files of the CAs that a host trusts
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Splits PEM texts into single certificates, and names each after its subject and its fingerprint.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.filter
+positional: _input
+options:
+  _input:
+    description:
+      - The variable C(node_trusted_cas).
+    type: raw
+    required: true
+"""
+
+EXAMPLES = r"""
+cas: "{{ node_trusted_cas | quorate.kubernetes.trusted_cas }}"
+"""
+
+RETURN = r"""
+_value:
+  description: Each certificate by its file name.
+  type: dict
+"""
+
+from collections.abc import Callable
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.filter.as_declared import as_declared
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trusted_cas
+
+
+def trusted_cas(_input: Any) -> dict[str, str]:
+    return _trusted_cas.name_files(as_declared(_input, _trusted_cas.VARIABLE))
+
+
+class FilterModule:
+    """The filter trusted_cas."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        return {"trusted_cas": trusted_cas}

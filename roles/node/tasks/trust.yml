@@ -1,0 +1,4 @@
+---
+- name: Change the CAs that the host trusts
+  quorate.kubernetes.trust_store:
+    cas: "{{ node_trusted_cas | quorate.kubernetes.trusted_cas }}"
