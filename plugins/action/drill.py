@@ -28,7 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill import _proof
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill._proof import DrillError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _uploads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import find_newest_snapshot_time
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import format_count
@@ -36,11 +36,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_fitting.ARGUMENT_SPEC,
     "etcd": {"type": "dict", "default": {}},
+    "member_settings": {"type": "dict", "default": {}, "no_log": True},
     "own_encryption": {"type": "bool", "default": False},
     "snapshot": {"type": "str", "default": _backups.LATEST},
 }
 
 MODULE = "quorate.kubernetes.etcd_drill"
+KEY_READS_ARCHIVES = (
+    "The key in cluster_remote_member_settings can read the archives of pki, and may be able to delete them. "
+    "Restrict it: see docs/backup.md#let-etcd-members-upload-their-snapshots."
+)
 PART_BYTES = 32 << 20
 """The host syncs after each part, so that its member never waits for gigabytes of dirty pages."""
 
@@ -112,6 +117,9 @@ class ActionModule(_host_action.HostAction):
 
         result: dict[str, Any] = {name: preparation[name] for name in ("changed", "diff") if name in preparation}
         warnings = _proof.describe_untested_keys(keys)
+        storage = fitter.backups.storage
+        if storage and _uploads.can_read_archives(fitter.arguments["member_settings"], storage):
+            warnings.append(KEY_READS_ARCHIVES)
         if warnings:
             result["warnings"] = warnings
         result["objects"] = content.objects
@@ -178,6 +186,10 @@ def find_snapshot(backups: _backups.BackupLocations, name: str, *, scratch: Path
 
     A file on the control node says nothing about its copy in the backup storage, so that copy is always downloaded.
     """
+    upload = backups.find_upload(name)
+    if upload and backups.storage:
+        return backups.find_snapshot(upload), f"{backups.storage.path}/{Path(upload).parent}"
+
     if name != _backups.LATEST:
         path = backups.find_snapshot(name)
         return path, str(path.parent)

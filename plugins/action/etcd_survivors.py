@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._recovery_plan import Backup, MemberData
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _folder_owners
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _uploads
 
 
 class ActionModule(_base.LocalAction):
@@ -110,12 +110,18 @@ def _read_backups(
     local = max(_backups.list_snapshots(directory), default=None)
     paths = {str(local): local} if local else {}
     if topology["remote"]:
+        storage = _client.BackupStorage(topology["remote"]["path"], settings)
+        upload = _uploads.find_newer_upload(topology["remote"])
         try:
-            storage = _client.BackupStorage(topology["remote"]["path"], settings)
+            if upload:
+                paths[upload] = _backups.fetch_upload(storage, upload)
+        except (_client.StorageError, OSError) as error:
+            notes.append(f"backup {upload}: not compared: {error}")
+        try:
             stored, _is_new = _backups.fetch_latest(storage, directory, apply=False)
             if not local or stored.name > local.name:
                 stored, _is_new = _backups.fetch_latest(storage, str(_run_folder.path("latest")), apply=True)
-                paths[_backups.LATEST] = stored
+                paths[f"snapshots/{stored.name}" if upload else _backups.LATEST] = stored
         except (_client.StorageError, _local.LocalError, OSError) as error:
             notes.append(f"backup storage: not compared: {error}")
     for name, path in paths.items():

@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _exposure
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
@@ -76,6 +77,9 @@ def _find_host_kinds(names: Sequence[str], topology: Topology) -> set[str]:
     for name, host in hosts.items():
         if to_node_name(name) in names:
             kinds.update(host["kinds"])
+    # A leaving host has only the kinds of its groups.
+    if "etcd" in kinds and any(UPLOAD_KIND in host["kinds"] for host in hosts.values()):
+        kinds.add(UPLOAD_KIND)
     unknown_nodes = set(names) - {to_node_name(name) for name in hosts}
     if unknown_nodes and topology.get("pools"):
         kinds.add("pool")

@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
     _snapshot_files,
     _snapshot_origin,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _uploads
 
 # Files of the run. Ansible deletes them at its end.
 COPY_FILE = "restore.db"
@@ -41,13 +42,21 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         backups = _backups.BackupLocations.from_task(arguments, task_vars)
+        topology = _cluster_topology.get_topology(task_vars)
+        will_restore = arguments["state"] == "prepared" or arguments["confirmed"]
+        upload = backups.find_upload(arguments["snapshot"])
+        origin = _describe_upload(upload, topology["remote"]) if upload else ""
+        # A member can upload another file at any time, so a confirmation counts only for the one that it names.
+        if upload and will_restore and arguments["snapshot"] == _backups.LATEST:
+            raise _base.Refused(
+                f"Nothing was changed, because the latest snapshot has to be named. {origin} "
+                f"To restore the upload, add -e restore_snapshot={upload}"
+            )
         path, facts = _find_valid_snapshot(backups, arguments["snapshot"])
         overrides = _fitting.Overrides(
             lost_keys=arguments["lost_keys"], older_keys=arguments["older_keys"], skip_damaged=arguments["skip_damaged"]
         )
-        topology = _cluster_topology.get_topology(task_vars)
         fitter = _fitting.SnapshotFitter(backups, arguments, topology, self._display, overrides)
-        will_restore = arguments["state"] == "prepared" or arguments["confirmed"]
         try:
             path_to_restore, notes = _fit_once(
                 fitter, path, sha256=facts["sha256"], writes_copy=will_restore and not self._task.check_mode
@@ -55,8 +64,10 @@ class ActionModule(_base.LocalAction):
             written = _snapshot_origin.read_last_write(path)
         except _fitting.ERRORS as error:
             verb = "changed" if arguments["state"] == "checked" else "stopped"
-            raise _base.Refused(f"Nothing was {verb}. {error}") from None
+            raise _base.Refused(f"Nothing was {verb}. {error} {origin}".rstrip()) from None
 
+        if upload:
+            notes.insert(0, origin)
         if arguments["snapshot"] == _backups.LATEST:
             newest = backups.find_newest_local_snapshot()
             if newest and newest.name > path.name:
@@ -68,8 +79,16 @@ class ActionModule(_base.LocalAction):
             "path": path_to_restore,
             "notes": notes,
             "snapshot": str(path),
+            "upload": upload,
             "minimum_revision": _snapshot_plan.compute_minimum_revision(time.time()),
         }
+
+
+def _describe_upload(upload: str, remote: _cluster_topology.Remote) -> str:
+    origin = _uploads.describe_origin(upload)
+    if not remote.get("snapshot"):
+        return origin
+    return f"{origin} The newest snapshot from a control node is snapshots/{remote['snapshot']}."
 
 
 def _fit_once(fitter: _fitting.SnapshotFitter, path: Path, *, sha256: str, writes_copy: bool) -> tuple[str, list[str]]:

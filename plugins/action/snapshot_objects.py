@@ -34,7 +34,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _unit_arguments
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _directory, _selection, _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _uploads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -71,7 +71,8 @@ class ActionModule(_host_action.HostAction):
         selection = _selection.Selection(arguments["namespace"], sorted(arguments["names"]))
         backups = _backups.BackupLocations.from_task(arguments, task_vars)
         snapshot = backups.find_snapshot(arguments["snapshot"])
-        self._display.display(f"Reading the snapshot {snapshot}")
+        upload = backups.find_upload(arguments["snapshot"])
+        self._display.display(f"Reading the snapshot {upload or snapshot}")
         facts = _snapshot_files.read_facts(snapshot)
         if facts["problem"]:
             raise RestoreError(f"Nothing was changed. {facts['problem']} {_suggest_snapshots(backups, snapshot)}")
@@ -89,6 +90,8 @@ class ActionModule(_host_action.HostAction):
                     f"Nothing was restored from {snapshot}. {strip_unprintable(str(error))} "
                     f"{_suggest_snapshots(backups, snapshot)}"
                 ) from None
+            if upload:
+                notes.insert(0, _uploads.describe_origin(upload))
             if self._task.check_mode:
                 directory = _run_folder.path(f"{_directory.PARENT}/{secrets.token_hex(8)}")
             _directory.write(directory, manifests, [strip_unprintable(note) for note in notes])
@@ -192,9 +195,13 @@ def _format_flags(flags: Mapping[str, Any], names: Sequence[str]) -> list[str]:
 
 def _suggest_snapshots(backups: _backups.BackupLocations, current: Path) -> str:
     others = [name for name in backups.list_snapshots() if name != current.name]
-    if not others:
-        return "There is no other snapshot."
-    return (
-        f"Choose another snapshot with -e restore_snapshot=snapshots/NAME. "
-        f"The newest ones are {', '.join(reversed(others[-MAX_SHOWN:]))}."
-    )
+    uploads = [name for name in backups.list_uploads() if not current.match(name)]
+    sentences = []
+    if others:
+        sentences.append("Choose another snapshot with -e restore_snapshot=snapshots/NAME.")
+        sentences.append(f"The newest ones are {', '.join(reversed(others[-MAX_SHOWN:]))}.")
+    if uploads:
+        sentences.append(
+            f"restore_snapshot also takes the uploads of members: {', '.join(reversed(uploads[-MAX_SHOWN:]))}."
+        )
+    return " ".join(sentences) or "There is no other snapshot."

@@ -70,9 +70,10 @@ def _suggest_timers(topology: _cluster_topology.Topology, task_vars: Mapping[str
     timers = _timers.find_timers(task_vars.get("ansible_inventory_sources") or [])
     schedule_renewal = _format_command("quorate.kubernetes.schedule_renewal --become", task_vars)
     schedule_backup = _format_command("quorate.kubernetes.schedule_backup --become", task_vars)
+    members_upload = "uploads" in topology["remote"]
     return [
         f"Certificates: {validity}{_timers.describe_renewal(timers.renewal, remedy=schedule_renewal)}",
-        f"Backups: {_timers.describe_backup(timers.backup, remedy=schedule_backup)}",
+        f"Backups: {_timers.describe_backup(timers.backup, members_upload=members_upload, remedy=schedule_backup)}",
     ]
 
 

@@ -199,7 +199,8 @@ def _fetch_from_backup_storage(
 ) -> tuple[Remote, list[str], list[Problem]]:
     """Update the directory of the cluster, and return the field C(remote) of the topology, warnings and problems."""
     inventory = parsed.inventory
-    if not inventory.get_setting("cluster_remote") and not inventory.get_setting("cluster_remote_settings"):
+    names = ("cluster_remote", "cluster_remote_settings", "cluster_remote_member_settings")
+    if not any(inventory.get_setting(name) for name in names):
         return {}, [], []
     # A run without a backup storage should not pay for loading this code.
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _remote_state

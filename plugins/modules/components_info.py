@@ -73,6 +73,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_UNIT
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _units
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -138,6 +139,8 @@ def main() -> None:
     wait = 0.0 if module.check_mode else module.params["wait"]
     names = module.params["names"]
     records = _observe.read_records()
+    # A backup storage that is down must not stop a run.
+    records.pop(UPLOAD_UNIT, None)
     if names is not None:
         records = {name: record for name, record in records.items() if name in names}
     components = ReadinessPoller(records)

@@ -60,6 +60,11 @@ options:
       - Further options of M(quorate.kubernetes.etcd_drill), such as C(timeout).
     type: dict
     default: {}
+  member_settings:
+    description:
+      - Options of the rclone backend with which members upload. The drill warns if they can read an archive.
+    type: dict
+    default: {}
   own_encryption:
     description:
       - Whether the API servers have an encryption configuration of the user. A key that no archive has is then only a warning.

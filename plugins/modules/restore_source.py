@@ -125,6 +125,10 @@ snapshot:
   description: Path of the snapshot.
   returned: success
   type: str
+upload:
+  description: Internal. Its path in the backup storage if a member has uploaded it, and otherwise empty.
+  returned: success
+  type: str
 size:
   description: Its size in bytes.
   returned: success

@@ -349,7 +349,7 @@ topology:
     remote:
       description:
         - Empty without C(cluster_remote). Otherwise its C(path), its latest C(snapshot), the C(problem) if it was not reached, and the C(owner) that
-          this run would record there.
+          this run would record there. With C(cluster_remote_member_settings), C(uploads) has the newest snapshot of each member there.
       returned: success
       type: dict
     run:

@@ -50,6 +50,7 @@ class Host(TypedDict):
     - etcd, etcd_events, etcd_spare, master, worker, and node for any master or worker
     - the container runtime of a node: containerd, crio or docker; and static_containerd with container_runtime_static
     - each option of the role node that turns a component on, such as node_metrics
+    - on members, etcd_upload with cluster_remote_member_settings
     - on masters, metrics_server with addons_metrics_server, and pool_approver if the cluster has pools
     - on nodes, each add-on that is on: storage, load_balancer_addresses and ingress
     - from the network: network_policy, virtual_address and etcd_balancer. own_network and own_proxy take away the
@@ -169,6 +170,8 @@ class Remote(TypedDict, total=False):
     snapshot: str  # the name of the latest one
     problem: str  # why it was not reached
     has_newer_keys: bool
+    uploads: dict[str, str]  # only if members upload: the name of the newest snapshot of each that has one there
+    misdated_uploads: list[str]  # the paths of those that are named after a later time than their upload
 
 
 class Trial(TypedDict):

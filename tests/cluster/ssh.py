@@ -35,8 +35,8 @@ def free_port() -> int:
         return int(listener.getsockname()[1])
 
 
-def is_listening(port: int) -> bool:
-    with socket.create_connection(("127.0.0.1", port), timeout=1):
+def is_listening(port: int, address: str = "127.0.0.1") -> bool:
+    with socket.create_connection((address, port), timeout=1):
         return True
 
 

@@ -112,8 +112,10 @@ def stay_offline() -> None:
     ours("_remote._state").State.fetch = lambda _state: ([], [])
     remote = ours("_remote._client").BackupStorage
     del remote._run
+    remote.list_member_files = lambda _remote: {}
     if not shutil.which("rclone"):
         remote.validate = lambda _remote: ([], [])
+        ours("_remote._uploads").check_settings = lambda _settings, _remote: []
 
 
 def main() -> None:

@@ -98,7 +98,8 @@ class _Writer:
         if self._one(False, False, False, True):
             return f"events={'shared' if self.setup.events else 'separate'}"
         if self._one(False, False, False, True):
-            return self._one("reserve=no", "reserve=yes", "drain=yes", "trusted_cas=0", "trusted_cas=2")
+            uploads = ("uploads=first-key", "uploads=second-key", "uploads=none") if self.setup.remote else ()
+            return self._one("reserve=no", "reserve=yes", "drain=yes", "trusted_cas=0", "trusted_cas=2", *uploads)
         return f"{self._one('api_flag', 'etcd_flag', 'kubelet_flag', *['token_version'] * self.setup.pool)}={self._one(2, 3)}"
 
     def _restore(self) -> str:

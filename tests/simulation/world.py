@@ -31,6 +31,11 @@ SETTINGS: dict[str, Callable[[str], dict]] = {
     "drain": lambda word: {"workers_drain": word, "workers_drain_surge": word},
     "reserve": lambda word: {"workers_reserve_resources": word},
     "trusted_cas": lambda number: {"node_trusted_cas": [make_ca(f"proxy-{index}") for index in range(int(number))]},
+    "uploads": lambda key: {
+        "cluster_remote_member_settings": {}
+        if key == "none"
+        else {"type": "s3", "provider": "AWS", "secret_access_key": key}
+    },
     "token_version": lambda number: {"cluster_pools": {"web": {**POOL, "token_version": int(number)}}},
 }
 GROUPS = {"m": "masters", "w": "workers", "s": "etcd_spares"}

@@ -10,6 +10,7 @@ import contextlib
 import json
 import os
 import shutil
+import subprocess
 import urllib.parse
 from pathlib import Path
 
@@ -51,6 +52,7 @@ CONFIRMED = ("-e", "restore_confirmed=kubernetes")
 
 WORK = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"])
 REMOTE = WORK / "remote"
+UPLOADS = REMOTE / "members"
 FIRST_CONTROL_NODE = WORK / "first_control_node"
 # Copies of the first control node that nobody has updated.
 WITH_FIRST_TOKEN = WORK / "with_first_token"
@@ -75,7 +77,9 @@ def set_token_version(folder, version):
 
 
 def files_in(*folders):
-    return {path: path.read_bytes() for folder in folders for path in folder.rglob("*") if path.is_file()}
+    """Without the uploads of members, which a timer may add at any time."""
+    paths = [path for folder in folders for path in folder.rglob("*") if UPLOADS not in path.parents]
+    return {path: path.read_bytes() for path in paths if path.is_file()}
 
 
 def snapshots():
@@ -100,6 +104,23 @@ def ready_nodes(api):
         for node in api.get("/api/v1/nodes")["items"]
         if any((one["type"], one["status"]) == ("Ready", "True") for one in node["status"]["conditions"])
     }
+
+
+def upload_snapshot(hosts, name):
+    """Have a member save and upload a snapshot. Return its name in the storage."""
+    run_command(hosts[name], "systemctl start etcd-snapshot && systemctl restart etcd-upload")
+    saved = run_command(hosts[name], "ls /var/lib/quorate/snapshots").split()[-1]
+    assert (UPLOADS / name / saved).exists()
+    return f"members/{name}/{saved}"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _storage_of_members():
+    UPLOADS.mkdir(parents=True, exist_ok=True)
+    command = ["rclone", "serve", "webdav", "--quiet", f"--addr={NETWORK}.1:18078", f"--baseurl={UPLOADS}", UPLOADS]
+    with subprocess.Popen(command, env={**os.environ, "RCLONE_USER": "uploader", "RCLONE_PASS": TEST_SECRET}) as server:
+        yield
+        server.kill()
 
 
 @pytest.fixture(scope="module")
@@ -177,7 +198,6 @@ def assert_secret_has_current_key(etcdctl, hosts, current_key):
 
 
 def test_site_builds_the_cluster(inventory, variables, assert_events_are_separate):
-    REMOTE.mkdir()
     shutil.copytree(inventory, FIRST_CONTROL_NODE)
     set_token_version(FIRST_CONTROL_NODE, 1)
     with edit(FIRST_CONTROL_NODE / SETTINGS) as settings:
@@ -402,6 +422,14 @@ def test_survivor_brings_its_last_write_to_two_empty_masters(
     assert_events_are_separate(api)
     assert_secret_has_current_key(api, inventory)
     assert ready_nodes(api) == {*MASTERS, WORKER, MACHINE}
+
+
+def test_upload_of_a_member_is_the_latest_backup(inventory, hosts):
+    upload = upload_snapshot(hosts, "m2")
+    drill = run(inventory, "drill")
+    assert f"{Path(upload).name} from {UPLOADS}/m2" in drill.flat_output, drill.last_lines
+    refused = assert_unchanged(run_playbook("restore", *LATEST, *CONFIRMED, inventory=inventory))
+    assert (refused.code, f"-e restore_snapshot={upload}" in refused.flat_output) == (2, True), refused.last_lines
 
 
 def test_spare_replaces_the_member_of_a_dead_master(inventory, api, available, etcdctl, eventsctl):

@@ -17,6 +17,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _m
 # A snapshot is named after the UTC time at which it was saved.
 SNAPSHOT_NAME = re.compile(r"\d{8}T\d{6}Z\.db")
 
+# The unit that uploads snapshots to the backup storage, and the kind of the members that have it.
+UPLOAD_UNIT = "etcd-upload"
+UPLOAD_KIND = "etcd_upload"
+
 # A snapshot is a database, which consists of whole pages, and its SHA-256 digest, which etcdctl appends.
 DIGEST_BYTES = 32
 PAGE_BYTES = 512

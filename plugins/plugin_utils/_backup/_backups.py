@@ -13,8 +13,9 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _keys, _snapshot, _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state, _uploads
 
 LATEST = "latest"
 
@@ -32,8 +33,9 @@ ARGUMENT_SPEC: dict[str, Any] = {
 class BackupLocations:
     """The locations to which the playbook backup saves.
 
-    C(directory) is the directory of the cluster, and C(storage) its backup storage, if it has one. The other
-    attributes are the options in ARGUMENT_SPEC.
+    C(directory) is the directory of the cluster, and C(storage) its backup storage, if it has one. C(newer_upload)
+    is the path of a member's snapshot there that is newer than all others. The other attributes are the options in
+    ARGUMENT_SPEC.
     """
 
     directory: str
@@ -43,6 +45,7 @@ class BackupLocations:
     storage: _client.BackupStorage | None
     archive_passphrase: str = dataclasses.field(repr=False)
     pki_passphrase: str = dataclasses.field(repr=False)
+    newer_upload: str = ""
 
     @classmethod
     def from_task(cls, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> BackupLocations:
@@ -63,16 +66,27 @@ class BackupLocations:
             storage=storage,
             archive_passphrase=arguments["archive_passphrase"],
             pki_passphrase=arguments["pki_passphrase"],
+            newer_upload=_uploads.find_newer_upload(topology["remote"]),
         )
+
+    def find_upload(self, name: str) -> str:
+        """Return the path in the backup storage if the name of a snapshot means the upload of a member."""
+        if name == LATEST:
+            return self.newer_upload
+        is_upload = self.storage and _uploads.NAME.fullmatch(name) and not Path(self.directory, name).exists()
+        return name if is_upload else ""
 
     def find_snapshot(self, name: str) -> Path:
         """Return the file of a snapshot. Its checksum is not verified.
 
         The name is a path, which may be relative to the directory of the cluster, or LATEST. The latest snapshot is
         fetched from the backup storage. Without a backup storage, it is the newest one of the control node.
-        A missing C(snapshots/TIME.db) is fetched too, if the backup storage has it.
+        A missing C(snapshots/TIME.db) is fetched too, if the backup storage has it. So is the upload of a member.
         """
+        upload = self.find_upload(name)
         try:
+            if upload and self.storage:
+                return fetch_upload(self.storage, upload)
             return self._find_latest_snapshot() if name == LATEST else self._find_named_snapshot(name)
         except (_client.StorageError, _local.LocalError, OSError) as error:
             raise _snapshot.SnapshotError(str(error)) from error
@@ -104,6 +118,14 @@ class BackupLocations:
             except _client.StorageError as error:
                 raise _snapshot.SnapshotError(str(error)) from error
         return sorted(names)
+
+    def list_uploads(self) -> list[str]:
+        """List the paths of the snapshots that members have uploaded, the oldest first."""
+        try:
+            uploads = _uploads.list_uploads(self.storage) if self.storage else []
+        except _client.StorageError as error:
+            raise _snapshot.SnapshotError(str(error)) from error
+        return [upload.name for upload in uploads if not upload.is_misdated]
 
     def find_newest_local_snapshot(self) -> Path | None:
         return max(list_snapshots(self.snapshot_directory), default=None)
@@ -137,6 +159,32 @@ def fetch_latest(storage: _client.BackupStorage, directory: str, *, apply: bool)
     if apply:
         _download(storage, path)
     return path, True
+
+
+def fetch_upload(storage: _client.BackupStorage, name: str) -> Path:
+    """Fetch and verify the snapshot of a member. It is deleted when the run ends.
+
+    Among the snapshots of the control node, it would later pass for one of them, or be read as inventory.
+    """
+    path = _run_folder.path(name)
+    if path.exists():
+        return path
+    partial = path.with_suffix(_client.PARTIAL_SUFFIX)
+    try:
+        with _snapshot_files.limit_to_free_space(str(path.parent)):
+            storage.download(name, partial)
+    except _snapshot_files.SnapshotError as error:
+        raise _client.StorageError(str(error)) from error
+    # To rclone, a missing file in a bucket is an empty directory.
+    if not partial.is_file():
+        raise _client.StorageError(f"{storage.path} has no file {name}.")
+    problem = _snapshot_files.read_facts(partial)["problem"]
+    if problem:
+        raise _client.StorageError(
+            f"{name} in {storage.path} is damaged. Name another one, as snapshots/TIME.db or members/HOST/TIME.db. "
+            + problem.replace(str(partial), name)
+        )
+    return partial.replace(path)
 
 
 def _download(storage: _client.BackupStorage, path: Path) -> None:

@@ -88,8 +88,14 @@ def choose_safe_directory(directory: str, *, sources: Iterable[str]) -> str:
 
 
 @contextlib.contextmanager
-def _limit_file_size(size: int) -> Iterator[None]:
-    """Limit the size of files that this process and its child processes write."""
+def limit_to_free_space(directory: str) -> Iterator[None]:
+    """Keep this process and its child processes from writing a file that fills the disk of a directory."""
+    size = shutil.disk_usage(directory).free - _snapshot_plan.SPARE_BYTES
+    if size <= 0:
+        raise SnapshotError(
+            f"{directory} on the control node has less than {_snapshot_plan.SPARE_BYTES >> 20} MiB left. "
+            "Make room, and run again."
+        )
     soft_limit, hard_limit = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (size, hard_limit))
     try:
@@ -116,16 +122,10 @@ def receive(
     _local.make_private_directory(directory)
     path = Path(directory, name)
     partial = Path(directory, f".{name}.part")
-    max_size = shutil.disk_usage(directory).free - _snapshot_plan.SPARE_BYTES
-    if max_size <= 0:
-        raise SnapshotError(
-            f"{directory} on the control node has less than {_snapshot_plan.SPARE_BYTES >> 20} MiB left. "
-            "Make room, and run again."
-        )
-    # Create the file with its mode before the host sends data, so that no other user can ever read it.
-    _local.write_private(str(partial), b"")
     try:
-        with _limit_file_size(max_size):
+        with limit_to_free_space(directory):
+            # Create the file with its mode before the host sends data, so that no other user can ever read it.
+            _local.write_private(str(partial), b"")
             fetch(str(partial))
         _local.set_mode(str(partial), _local.FILE_MODE)
         received = read_facts(partial)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._exposure import ExposedSecrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._expulsion import FILE
 
@@ -55,6 +56,8 @@ def list_exposed_variables(kinds: Collection[str], *, has_pools: bool) -> list[s
     for component in _component_table.iter_components():
         if component.runs_on(possible_kinds):
             variables += component.credentials
+    if UPLOAD_KIND in kinds:
+        variables.append("cluster_remote_member_settings")
     if reads_pool_files:
         variables.append("artifacts_mirror")
     return list(dict.fromkeys(variables))

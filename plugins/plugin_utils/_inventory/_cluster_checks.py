@@ -42,6 +42,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _check_firewall(inventory)
     yield from _check_api(inventory)
     yield from _check_log_shipping(inventory)
+    yield from _check_uploads(inventory)
     yield from _check_events_store(inventory)
     yield from _application_checks.find_problems(inventory)
 
@@ -91,6 +92,19 @@ def _check_log_shipping(inventory: Inventory) -> Iterator[Problem]:
                 what="node_logs is true, but log_shipper_endpoint is empty",
                 remedy="Set log_shipper_endpoint, such as https://logs.example.com:4318",
             )
+
+
+def _check_uploads(inventory: Inventory) -> Iterator[Problem]:
+    if not inventory.get_setting("cluster_remote_member_settings"):
+        return
+    if not any(
+        inventory.get_variable(host, "etcd_snapshot_schedule", inventory.scale.snapshots) for host in inventory.etcd
+    ):
+        yield _make_problem(
+            "cluster_remote_member_settings",
+            reason="is set, but no member saves snapshots that it could upload",
+            remedy="Set etcd_snapshot_schedule, for example to daily",
+        )
 
 
 def _check_name_and_domain(inventory: Inventory) -> Iterator[Problem]:

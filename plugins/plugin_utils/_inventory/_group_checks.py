@@ -28,7 +28,7 @@ MAX_HOSTS = 6000
 """Hosts in the groups of the cluster. Kubernetes supports 5,000 nodes."""
 
 FOREIGN_GROUPS = "cluster_foreign_groups"
-SECRET_VARIABLES = ("cluster_remote_settings",)
+SECRET_VARIABLES = ("cluster_remote_settings", "cluster_remote_member_settings")
 # They differ from a group of ours by one letter, but are no misspellings.
 NOT_MISSPELLINGS = ("casters", "etc", "matters", "rasters")
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
 VIRTUAL_ADDRESS = {"ip": "iproute2", "keepalived": "keepalived"}
@@ -39,6 +40,8 @@ def list_needed(topology: Topology, *, kinds: Collection[str], of_node: Mapping[
         packages["haproxy"] = "haproxy"
     if "virtual_address" in kinds:
         packages.update(VIRTUAL_ADDRESS)
+    if UPLOAD_KIND in kinds:
+        packages["rclone"] = "rclone"
     return packages
 
 

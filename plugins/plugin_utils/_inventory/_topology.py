@@ -14,6 +14,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     check_host_address,
     is_domain,
@@ -352,6 +353,8 @@ def _list_kinds(inventory: Inventory, host: str, *, network: Network, events: bo
     }
     for option in _component_table.list_option_variables():
         has_kind[option] = (is_node or is_member) and is_enabled(option)
+    # Not spares, so that the playbook heal needs no repository with rclone.
+    has_kind[UPLOAD_KIND] = is_member and is_enabled("cluster_remote_member_settings")
     has_kind["metrics_server"] = is_master and is_enabled("addons_metrics_server")
     for kind in _addon_table.list_node_kinds(inventory):
         has_kind[kind] = is_node

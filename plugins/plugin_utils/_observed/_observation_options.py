@@ -18,6 +18,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall, _selinux
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PLUGINS
@@ -75,6 +76,8 @@ def build_change_options(topology: Topology, name: str, read_setting: SettingRea
     commands = list(COMMANDS)
     if "virtual_address" in host["kinds"]:
         commands.extend(VIRTUAL_ADDRESS)
+    if UPLOAD_KIND in host["kinds"]:
+        commands.append("rclone")
     commands.extend(read_setting("node_packages") or ())
     commands.extend(read_setting("node_extra_packages") or ())
     return {

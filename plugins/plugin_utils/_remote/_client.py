@@ -7,6 +7,8 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import datetime
+import json
 import os
 import re
 import tempfile
@@ -26,6 +28,7 @@ LIMITS = ("--contimeout=10s", "--timeout=60s", "--retries=2", "--low-level-retri
 
 EXIT_DIRECTORY_NOT_FOUND = 3
 PARTIAL_SUFFIX = ".part"
+MEMBERS_DIRECTORY = "members"
 LOG_TIMESTAMP = re.compile(r"(?m)^\d{4}/\d\d/\d\d [\d:]{8} ")
 
 HINTS = {
@@ -72,14 +75,21 @@ class BackupStorage:
         return [], list(_options.find_warnings(settings, backends=backends, environment=environment))
 
     def list_files(self) -> list[str]:
-        """Return the names of all files, sorted."""
+        """Return the names of the files that control nodes have written, sorted."""
         if not (self.settings or ":" in self.path or os.path.isabs(self.path)):
             raise StorageError(
                 f"Without cluster_remote_settings, {self.path} has to be an absolute path, "
                 "or NAME:PATH of your rclone.conf."
             )
-        listing = self._run("lsf", "--recursive", "--max-depth=2", "--files-only", self._locate(""))
+        without_members = f"--exclude=/{MEMBERS_DIRECTORY}/**"
+        listing = self._run("lsf", "--recursive", "--max-depth=2", "--files-only", without_members, self._locate(""))
         return sorted(listing.decode("utf-8", "replace").splitlines())
+
+    def list_member_files(self) -> dict[str, float]:
+        """Return the files that members have uploaded, each with its time. With S3, the server has set that time."""
+        options = ("--recursive", "--max-depth=2", "--files-only", "--no-mimetype", "--use-server-modtime")
+        entries = json.loads(self._run("lsjson", *options, self._locate(MEMBERS_DIRECTORY)))
+        return {f"{MEMBERS_DIRECTORY}/{entry['Path']}": _parse_time(entry.get("ModTime", "")) for entry in entries}
 
     def read(self, name: str) -> bytes:
         return self._run("cat", self._locate(name))
@@ -133,6 +143,8 @@ class BackupStorage:
             raise Unavailable(
                 f"The bucket or directory {self.path} does not exist. Create or mount it, or correct cluster_remote."
             )
+        if result.returncode == EXIT_DIRECTORY_NOT_FOUND and command == "lsjson":
+            return b"[]"
         if result.returncode:
             cause = self._describe_failure(result.stderr.decode("utf-8", "replace"))
             raise Unavailable(f"'rclone {command}' has failed for {self.path}: {cause}.")
@@ -146,3 +158,11 @@ class BackupStorage:
             if _options.SECRET_OPTION.search(name) and value:
                 cause = cause.replace(value, "(secret)")
         return ". ".join([to_one_line(cause).rstrip("."), *hints])
+
+
+def _parse_time(text: str) -> float:
+    """Convert a time of rclone to seconds since 1970. Some backends have none, and then it sets no limit."""
+    try:
+        return datetime.datetime.fromisoformat(text).timestamp()
+    except ValueError:
+        return float("inf")

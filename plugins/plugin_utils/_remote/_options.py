@@ -11,7 +11,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import dataclasses
-import os
+import hashlib
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
@@ -25,6 +25,7 @@ with contextlib.suppress(ImportError):  # _x509.py reports it.
 
 PATH = "cluster_remote"
 SETTINGS = "cluster_remote_settings"
+MEMBER_SETTINGS = "cluster_remote_member_settings"
 KNOWN_HOSTS = "known_hosts_file"
 SECRET_OPTION = re.compile("key|pass|secret|token|credentials|url")
 
@@ -114,7 +115,8 @@ def obscure(password: str) -> str:
     """Encode a password as C(rclone obscure) does. One that is obscured already stays as it is."""
     if _is_obscured(password):
         return password
-    nonce = os.urandom(NONCE_BYTES)
+    # Not random, or the configuration of a member would change in each run.
+    nonce = hashlib.sha256(password.encode()).digest()[:NONCE_BYTES]
     return _encode_base64(nonce + _apply_cipher(password.encode(), nonce=nonce))
 
 
@@ -159,7 +161,12 @@ def _contains_secret(path: str) -> bool:
         return True
     connection_string = path.rpartition(":")[0]
     options = re.findall(r",(\w+)=", connection_string)
-    return any(SECRET_OPTION.search(name) and not name.endswith(("_file", "_agent", "url")) for name in options)
+    return any(is_secret(name) for name in options)
+
+
+def is_secret(option: str) -> bool:
+    """Return whether the value of an option is a credential, and not the place of one."""
+    return bool(SECRET_OPTION.search(option)) and not option.endswith(("_file", "_agent", "url"))
 
 
 def check_settings(

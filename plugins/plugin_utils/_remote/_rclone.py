@@ -115,9 +115,7 @@ def _query(*arguments: str) -> bytes:
 
 def build_environment(path: str, settings: Mapping[str, str]) -> dict[str, str]:
     """Return the environment for rclone. It has the settings, because every user of the machine can read arguments."""
-    options = {name: value for name, value in settings.items() if value}
-    if options.get(_options.KNOWN_HOSTS) == "none":
-        del options[_options.KNOWN_HOSTS]
+    options = _select_given_options(settings)
     environment = {**DEFAULT_ENVIRONMENT, **_get_general_variables(), **_get_allowed_rclone_variables()}
 
     # With this variable, rclone 1.60 of Debian 12 fails for every bucket.
@@ -141,6 +139,22 @@ def build_environment(path: str, settings: Mapping[str, str]) -> dict[str, str]:
         environment.pop(backend_variable, None)
         environment[_options.format_remote_variable(name)] = value
     return environment
+
+
+def build_host_environment(settings: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables for the rclone of a host. Nothing of the environment of the user is among them."""
+    options = _select_given_options(settings)
+    if options.get("type") != "s3":
+        options.update(_obscure_passwords(options))
+    variables = {_options.format_remote_variable(name): value for name, value in options.items()}
+    return {**DEFAULT_ENVIRONMENT, "RCLONE_CONFIG": os.devnull, **variables}
+
+
+def _select_given_options(settings: Mapping[str, str]) -> dict[str, str]:
+    options = {name: value for name, value in settings.items() if value}
+    if options.get(_options.KNOWN_HOSTS) == "none":
+        del options[_options.KNOWN_HOSTS]
+    return options
 
 
 def _needs_config_file(path: str, options: Mapping[str, str]) -> bool:

@@ -16,13 +16,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _options, _state, _uploads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _ca_check, _reader
 
 SNAPSHOTS = "snapshots/"
+MAX_MISDATED = 3
 UNUSED = (
     "cluster_remote_settings has no effect without cluster_remote, such as BUCKET/production. "
     "This run sends no keys and no backups."
+)
+UNUSED_BY_MEMBERS = (
+    "cluster_remote_member_settings has no effect without cluster_remote. "
+    "If this run configures etcd members, they stop uploading snapshots until site runs with both."
 )
 
 
@@ -57,10 +62,13 @@ def fetch(read: _reader.ParsedInventory, *, directory: str, other_passphrases: S
     """Update the directory of a cluster. Do nothing without a backup storage, or with invalid variables."""
     inventory = read.inventory
     path = inventory.get_setting("cluster_remote")
+    member_settings = inventory.get_setting(_options.MEMBER_SETTINGS)
     if read.problems:
         return FetchResult({}, warnings=[], problems=[])
     if not path:
         warnings = [UNUSED] if inventory.get_setting("cluster_remote_settings") else []
+        if member_settings:
+            warnings.append(UNUSED_BY_MEMBERS)
         return FetchResult({}, warnings, problems=[])
     masters = sorted(inventory.groups.get("masters", ()))
     store = _ca_check.find_ca_store(read.settings, folder=directory) if masters else None
@@ -82,34 +90,56 @@ def fetch(read: _reader.ParsedInventory, *, directory: str, other_passphrases: S
     # A master that leaves still shows whose storage this is. What the run sends names only those that stay.
     next_owner = _describe_owner(inventory, inventory.masters or masters)
     remote: Remote = {"path": path, "owner": next_owner, "snapshot": "", "problem": "", "has_newer_keys": False}
+    if member_settings:
+        remote["uploads"] = {}
     try:
-        return _validate_and_fetch(state, remote, directory=directory)
+        return _validate_and_fetch(state, remote, directory=directory, member_settings=member_settings)
     except (_archive.ArchiveError, _client.StorageError, _local.LocalError, OSError) as error:
         remedy = "Correct this and run again, or leave the backup storage out of one run with -e cluster_remote=none"
         problem = Problem(place="cluster_remote", what=str(error).rstrip("."), remedy=remedy)
         return FetchResult({}, warnings=[], problems=[problem])
 
 
-def _validate_and_fetch(state: _state.State, remote: Remote, *, directory: str) -> FetchResult:
+def _validate_and_fetch(
+    state: _state.State, remote: Remote, *, directory: str, member_settings: Mapping[str, Any]
+) -> FetchResult:
     """Contact the backup storage, and complete C(remote) with what it has."""
     if not state.passphrase:
         raise _client.StorageError(_state.NO_PASSPHRASE)
     try:
         problems, settings_warnings = state.storage.validate()
+        if member_settings and not problems:
+            problems = _uploads.check_settings(member_settings, state.storage)
         if problems:
             return FetchResult({}, warnings=[], problems=problems)
         names, fetch_warnings = state.fetch()
     except _client.Unavailable as error:
         if not state.is_known():
             raise
+        if member_settings:
+            # The members of a copy may reach the storage that this control node does not.
+            state.check_last_owner()
         # A cluster has to be repaired also while its storage is down. Its hosts show whether the CAs are outdated.
         remote["problem"] = str(error)
         warnings = [f"{error} The run goes on with the CAs and records in {directory}."]
     else:
         remote["snapshot"] = max(select_snapshots(names), default="")
         warnings = settings_warnings + fetch_warnings
+        if member_settings:
+            warnings += _read_uploads(state.storage, remote)
     remote["has_newer_keys"] = state.is_older()
     return FetchResult(remote, warnings, problems=[])
+
+
+def _read_uploads(storage: _client.BackupStorage, remote: Remote) -> list[str]:
+    """Complete C(remote) with the uploads of the members, and return warnings. Their files never stop a run."""
+    try:
+        uploads = _uploads.list_uploads(storage)
+    except _client.StorageError as error:
+        return [f"The uploads of the members cannot be listed. {error}"]
+    remote["uploads"] = _uploads.find_newest_files(uploads)
+    remote["misdated_uploads"] = [upload.name for upload in uploads if upload.is_misdated][:MAX_MISDATED]
+    return []
 
 
 def _describe_owner(inventory: Inventory, masters: Iterable[str]) -> dict[str, Any]:

@@ -135,6 +135,12 @@ class State:
             return False
         return _state_plan.hash_pki(self._read_local_files()) is not None
 
+    def check_last_owner(self) -> None:
+        """Fail if the storage belonged to another cluster when this directory last saw it."""
+        owner = self._read_base().get("owner")
+        if owner and not self.take_over:
+            self._check_owner(owner)
+
     def is_older(self) -> bool:
         """Return whether the last fetch has kept a pki that is older than the storage."""
         return bool(self._read_base().get("is_older"))

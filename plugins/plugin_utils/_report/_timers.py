@@ -118,7 +118,9 @@ def describe_renewal(timer: str | None, *, remedy: str) -> str:
     return f"the timer {timer} renews them" if timer else f"no timer on this control node renews them: {remedy}"
 
 
-def describe_backup(timer: str | None, *, remedy: str) -> str:
+def describe_backup(timer: str | None, *, members_upload: bool, remedy: str) -> str:
     if timer:
         return f"the timer {timer} takes them off the hosts"
+    if members_upload:
+        return "the etcd members upload their snapshots to the backup storage"
     return f"no timer on this control node takes them off the hosts: {remedy}"

@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._pl
     UNCHANGED,
     choose_host_action,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -266,7 +267,7 @@ def _has_options(topology: Topology, name: str, observation: Observation) -> boo
     """Whether a host that is not a node wants optional components, or still runs one that was turned off."""
     kinds = set(topology["hosts"][name]["kinds"])
     running = set(observation["components"]) & set(topology["components"])
-    options = (kinds | running) - {"etcd", "etcd_events", "etcd_spare", _rollout_plan.EVENTS}
+    options = (kinds | running) - {"etcd", "etcd_events", "etcd_spare", UPLOAD_KIND, _rollout_plan.EVENTS}
     return "node" not in kinds and bool(options)
 
 

@@ -7,6 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_UNIT
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
     ClusterFacts,
     find_newest_snapshot_time,
@@ -18,7 +21,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     StatusFinding,
     format_days,
     format_playbook,
+    format_ssh,
 )
+
+UPLOAD_SECONDS = 3600
+"""How long a new snapshot may wait for its upload."""
 
 
 def check_backups(facts: ClusterFacts) -> Iterator[StatusFinding]:
@@ -40,12 +47,17 @@ def _find_storage_problem(facts: ClusterFacts) -> str:
         return ""
     if storage["problem"]:
         return f"the backup storage cannot be read: {storage['problem'].rstrip('.')}"
-    if not storage["snapshot"]:
+    stored_at = _find_last_stored_time(storage)
+    if not stored_at:
         return f"there is no backup in {storage['path']}"
-    age = facts.now - find_newest_snapshot_time([storage["snapshot"]])
+    age = facts.now - stored_at
     if age > facts.settings.backup_days * DAY:
         return f"the last backup in {storage['path']} is {format_days(age)} old"
     return ""
+
+
+def _find_last_stored_time(storage: Remote) -> float:
+    return find_newest_snapshot_time([storage.get("snapshot"), *storage.get("uploads", {}).values()])
 
 
 def _find_snapshot_problem(facts: ClusterFacts) -> str:
@@ -73,9 +85,43 @@ def find_last_snapshot_time(facts: ClusterFacts) -> float:
     times = [facts.snapshot, facts.backup]
     storage = facts.topology.get("remote")
     if storage:
-        times.append(find_newest_snapshot_time([storage.get("snapshot")]))
+        times.append(_find_last_stored_time(storage))
     times.extend(host.snapshot for host in facts.hosts.values())
     return max(times)
+
+
+def check_uploads(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report members whose snapshots do not reach the backup storage, and files there with a wrong time."""
+    storage = facts.topology.get("remote") or {}
+    failed = tuple(sorted(name for name, host in facts.hosts.items() if host.units.get(UPLOAD_UNIT) == "failed"))
+    if failed:
+        what = f"the upload of snapshots has failed on {show_hosts(failed)}"
+        yield StatusFinding(WARNING, BACKUPS, what, format_ssh(facts, failed, f"journalctl -u {UPLOAD_UNIT}"), failed)
+
+    late = tuple(name for name in _list_late_members(facts, storage) if name not in failed)
+    if late:
+        what = f"the newest snapshot of {show_hosts(late)} is not in {storage['path']}"
+        command = format_ssh(facts, late, f"systemctl status {UPLOAD_UNIT}.timer {UPLOAD_UNIT}")
+        yield StatusFinding(WARNING, BACKUPS, what, command, late)
+
+    if storage.get("misdated_uploads"):
+        what = f"uploads in {storage['path']} are named after a later time, and are ignored: {', '.join(storage['misdated_uploads'])}"
+        remedy = (
+            "Delete them. Unless the clock of that member was wrong, replace the key in cluster_remote_member_settings"
+        )
+        yield StatusFinding(WARNING, BACKUPS, what, remedy)
+
+
+def _list_late_members(facts: ClusterFacts, storage: Remote) -> Iterator[str]:
+    """Yield the members whose newest snapshot should be in the storage by now. The storage decides, not their word."""
+    if "uploads" not in storage or storage["problem"]:
+        return
+    for name, host in sorted(facts.hosts.items()):
+        uploaded = find_newest_snapshot_time([storage["uploads"].get(name)])
+        # With frequent snapshots, the newest one is never old.
+        is_due = host.snapshot < facts.now - UPLOAD_SECONDS or 0 < uploaded < facts.now - 2 * DAY
+        if name in facts.topology["etcd"] and uploaded < host.snapshot and is_due:
+            yield name
 
 
 def check_drill(facts: ClusterFacts) -> Iterator[StatusFinding]:

@@ -278,6 +278,12 @@ CHECKS = (
         "Run `site` or `rotate_keys`.",
     ),
     Check("backups", "Is there a recent backup, with the keys?", _backups.check_backups, "Run `backup`."),
+    Check(
+        "uploads",
+        "Do the members upload their snapshots, if they should?",
+        _backups.check_uploads,
+        "Read `journalctl -u etcd-upload` on the member.",
+    ),
     Check("drill", "Has the last drill passed, and is it recent?", _backups.check_drill, "Run `drill`."),
     Check(
         "versions",

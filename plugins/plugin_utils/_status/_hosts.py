@@ -13,6 +13,7 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_UNIT
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
@@ -145,6 +146,9 @@ def _list_stopped_units(host: HostState) -> Iterator[tuple[str, str]]:
         return
     for component, state in host.units.items():
         if state in RUNNING or component in host.etcd_damage:
+            continue
+        # The cluster works without it. The check of the backups reports it.
+        if component == UPLOAD_UNIT:
             continue
         if host.runtime_damage and component in _runtime_rebuild.AFFECTED_COMPONENTS:
             continue

@@ -8,6 +8,7 @@ from __future__ import annotations
 import datetime
 from collections.abc import Iterable
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_UNIT
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _backups,
     _certificates,
@@ -61,7 +62,11 @@ def build_report(facts: ClusterFacts) -> StatusReport:
         "authorities": {name: _format_timestamp(not_after) for name, not_after in facts.authorities.items()},
         "last_snapshot": _format_timestamp(_backups.find_last_snapshot_time(facts)),
         "last_passed_drill": _build_drill_entry(facts),
-        "timers": {"renewal": facts.timers.renewal or None, "backup": facts.timers.backup or None},
+        "timers": {
+            "renewal": facts.timers.renewal or None,
+            "backup": facts.timers.backup or None,
+            "upload": UPLOAD_UNIT if "uploads" in facts.topology.get("remote", {}) else None,
+        },
     }
 
 

@@ -62,6 +62,7 @@ class DrillEntry(TypedDict):
 class TimersEntry(TypedDict):
     renewal: str | None
     backup: str | None
+    upload: str | None
 
 
 class StatusReport(TypedDict):

@@ -81,7 +81,11 @@ def _format_schedules(report: StatusReport) -> list[str]:
     if not certificate:
         return []
     renewal = _timers.describe_renewal(report["timers"]["renewal"], remedy="run the playbook schedule_renewal")
-    backup = _timers.describe_backup(report["timers"]["backup"], remedy="run the playbook schedule_backup")
+    backup = _timers.describe_backup(
+        report["timers"]["backup"],
+        members_upload=bool(report["timers"]["upload"]),
+        remedy="run the playbook schedule_backup",
+    )
     expiry = f"valid until {format_time(certificate['expires'])}" if certificate["expires"] else "one cannot be read"
     return [f"Certificates: {expiry}; {renewal}", f"Backups: {backup}"]
 

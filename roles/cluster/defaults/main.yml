@@ -69,6 +69,9 @@ cluster_remote: ""
 # Options of its backend, such as {type: s3, ...}. Without them, cluster_remote is an absolute path, or NAME:PATH of your own rclone.conf.
 cluster_remote_settings: {}
 
+# Options with which the etcd members upload their snapshots there themselves, with a key of their own. Empty for no uploads.
+cluster_remote_member_settings: {}
+
 # Number of snapshots to keep there. 0 keeps all.
 cluster_remote_keep: 30
 

@@ -70,9 +70,17 @@ argument_specs:
         type: dict
         no_log: true
         default: {}
+      cluster_remote_member_settings:
+        description:
+          - The options of the rclone backend with which each etcd member uploads its snapshots to C(members) in O(cluster_remote).
+            Without them, members upload nothing. See docs/backup.md#let-etcd-members-upload-their-snapshots.
+          - Members get nothing of O(cluster_remote_settings), so repeat C(type) and C(endpoint). A path in an option is one on the members.
+        type: dict
+        no_log: true
+        default: {}
       cluster_remote_keep:
         description:
-          - Number of snapshots to keep in the backup storage. V(0) keeps all.
+          - Number of snapshots to keep in the backup storage. Each member that uploads keeps as many of its own. V(0) keeps all.
         type: int
         default: 30
       cluster_remote_take_over:

@@ -22,6 +22,7 @@
       {{ hostvars[__drill_master].masters_controller_manager_flags | default({}) | quorate.kubernetes.as_declared('masters_controller_manager_flags') }}
     encrypted_resources: "{{ __drill_resources if __drill_encrypts | bool else [] }}"
     etcd: {timeout: "{{ drill_timeout }}"}
+    member_settings: "{{ cluster_remote_member_settings | default({}) | quorate.kubernetes.as_mapping }}"
     pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
     pki_passphrase: "{{ pki_passphrase | default('') }}"
     remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"

@@ -46,6 +46,10 @@ etcd_snapshot_spread: 3600
 etcd_snapshot_unit_template: etcd-snapshot.service.j2
 etcd_snapshot_timer_template: etcd-snapshot.timer.j2
 
+# Templates of the service and of the timer that upload them. See cluster_remote_member_settings.
+etcd_upload_unit_template: etcd-upload.service.j2
+etcd_upload_timer_template: etcd-upload.timer.j2
+
 # When the playbook maintain_etcd compacts and defragments: needed, always or never.
 # It is needed if the database is full. Defragmenting is also needed if this percentage of a database of at least this many bytes is free.
 etcd_compact: needed

@@ -102,6 +102,16 @@ argument_specs:
           - Template of the timer that starts this service.
         type: str
         default: etcd-snapshot.timer.j2
+      etcd_upload_unit_template:
+        description:
+          - Template of the service that uploads snapshots with C(cluster_remote_member_settings).
+        type: str
+        default: etcd-upload.service.j2
+      etcd_upload_timer_template:
+        description:
+          - Template of the timer that starts the upload.
+        type: str
+        default: etcd-upload.timer.j2
       etcd_snapshot_destination:
         description:
           - Directory on the control node to which snapshots are copied. They contain every Secret of the cluster.

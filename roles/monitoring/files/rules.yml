@@ -14,7 +14,7 @@ groups:
           runbook_url: docs/alerts.md#targetdown
       - alert: ComponentDown
         expr: >-
-          quorate_component_active == 0
+          quorate_component_active{name!="etcd-upload"} == 0
         for: 10m
         labels:
           severity: critical
@@ -114,9 +114,23 @@ groups:
         annotations:
           summary: "The newest snapshot of etcd is older than 36 hours, or there is none."
           runbook_url: docs/alerts.md#etcdsnapshotold
+      - alert: EtcdUploadFailed
+        # The unit counts as active while it tries again.
+        expr: >-
+          avg_over_time(quorate_component_active{name="etcd-upload"}[1h]) < 0.5
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot upload its snapshots of etcd."
+          runbook_url: docs/alerts.md#etcduploadfailed
       - alert: BackupOld
         expr: >-
           absent(quorate_backup_time_seconds > time() - 6 * 86400)
+          unless on () (
+          avg_over_time(quorate_component_active{name="etcd-upload"}[1h]) >= 0.5
+          and on (instance) quorate_etcd_snapshot_time_seconds > time() - 6 * 86400
+          )
         for: 24h
         labels:
           severity: warning

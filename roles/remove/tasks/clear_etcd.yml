@@ -24,6 +24,11 @@
       /usr/local/lib/quorate/save_snapshot.py: ""
     state: absent
 
+- name: Remove the upload timer
+  ansible.builtin.import_role:
+    name: quorate.kubernetes.etcd
+    tasks_from: remove_upload_timer
+
 - name: Delete the etcd keys
   quorate.kubernetes.builtin:
     module: file

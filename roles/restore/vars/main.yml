@@ -53,7 +53,7 @@ __restore_usage: >-
 __restore_notes: "{{ __restore_survivors.notes + __restore_source.notes }}"
 __restore_member_summary: "the etcd data of {{ __restore_survivors.host | default('') }}."
 __restore_snapshot_summary: |-
-  {{ __restore_source.snapshot }}
+  {{ __restore_source.upload or __restore_source.snapshot }}
   ({{ (__restore_source.size / 1048576) | round(1) }} MiB, written {{ __restore_source.modified }}, SHA-256 {{ __restore_source.sha256 }}).
   What was written to the API since then is lost: new objects are gone, changed objects have their old content, and deleted objects exist again.
 __restore_summary: "{{ __restore_member_summary if __restore_from_members else __restore_snapshot_summary }}"
@@ -64,7 +64,9 @@ __restore_question: |-
   All API servers ({{ cluster_topology.masters | join(', ') }}) and etcd members stop meanwhile. Pods keep running until controllers act on the old state.
   On a node whose address has changed, all pods are restarted.
   A new etcd cluster replaces the old one, on {{ cluster_topology.etcd | join(', ') }}. The former data is renamed on the hosts and kept.
-  To confirm, add -e restore_confirmed={{ cluster_topology.name }}
+  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_upload_option }}
+
+__restore_upload_option: "{{ ' -e restore_snapshot=' ~ __restore_source.upload if __restore_source.upload else '' }}"
 
 __restore_newline: "\n"
 __restore_state: >-

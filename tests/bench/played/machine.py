@@ -247,13 +247,14 @@ class Machine:
     def timer(self, given):
         name, units = given["name"], "/etc/systemd/system"
         if given.get("state") == "absent":
-            return {"changed": self._remove(name)}
+            return {"changed": name in self.state["components"] if given.get(CHECK) else self._remove(name)}
         texts = {f"{units}/{name}.service": given["service"], f"{units}/{name}.timer": given["timer"]}
         files = [
             *(_model.File(path, text, "0700") for path, text in given["files"].items()),
             *(_model.File(*one, "0600") for one in texts.items()),
         ]
         (link,) = _timer_plan.list_links(f"{name}.timer", given["timer"])
+        differs = any((self.state["files"].get(file.path) or {}).get("digest") != file.digest for file in files)
         if not given.get(CHECK):
             for file in files:
                 self._write(file)
@@ -269,7 +270,7 @@ class Machine:
                 **dict.fromkeys(("replaced", "reloaded"), ""),
                 **{key: [] for key in ("named_keys", "altered", "drift")},
             }
-        return {"changed": True}
+        return {"changed": differs}
 
     def _write(self, file: _model.File) -> None:
         attributes = {name: getattr(file, name) for name in ("digest", "mode", "owner", "group")}

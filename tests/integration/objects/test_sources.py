@@ -48,6 +48,16 @@ def test_unreadable_objects_are_left_out_only_on_request(cluster, control, snaps
     assert list(cluster.folder.glob(".objects/office-*")) == []
 
 
+def test_upload_of_a_member_is_read_and_named(control, snapshot, tmp_path):
+    upload = "members/m1/20250102T000000Z.db"
+    (tmp_path / upload).parent.mkdir(parents=True)
+    (tmp_path / upload).write_bytes(snapshot.read_bytes())
+    control.topology = {"remote": {"path": tmp_path, "uploads": {"m1": Path(upload).name}}}
+    check = control.run("--check", namespace="office", names="secret/first")
+    assert check.result["plan"] == ["create secret/first"]
+    assert check.result["notes"][0].startswith(f"{upload} is an upload of a member")
+
+
 def test_backup_storage_own_encryption_and_a_master_without_etcd(cluster, control, snapshot, tmp_path):
     (tmp_path / "snapshots").mkdir()
     (tmp_path / "snapshots/20250101T000000Z.db").write_bytes(snapshot.read_bytes())

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 import re
 import shutil
@@ -16,7 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _value_checks
 from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
-from tests.s3_server import s3_server
+from tests.s3_server import create_key, s3_server
 
 PASSWORD = "correct-horse-battery-staple"  # it could be Base64, as an obscured one is
 S3 = {
@@ -263,17 +262,7 @@ def key_for_one_folder(settings):
             "Resource": ["arn:aws:s3:::backups/production/*"],
         },
     ]
-    fields = {
-        "Action": "AssumeRole",
-        "Version": "2011-06-15",
-        "Policy": json.dumps({"Version": "2012-10-17", "Statement": statements}),
-    }
-    command = ["curl", "--silent", "--fail", "--retry", "5", "--noproxy", "*", "--aws-sigv4", "aws:amz:us-east-1:sts"]
-    command += ["--user", f"{settings['access_key_id']}:{settings['secret_access_key']}", f"{settings['endpoint']}/"]
-    command += [word for name, value in fields.items() for word in ("--data-urlencode", f"{name}={value}")]
-    answer = subprocess.run(command, capture_output=True, text=True, check=True).stdout
-    tags = {"access_key_id": "AccessKeyId", "secret_access_key": "SecretAccessKey", "session_token": "SessionToken"}
-    return {name: re.search(f"<{tag}>([^<]+)", answer)[1] for name, tag in tags.items()}
+    return create_key(settings, {"Version": "2012-10-17", "Statement": statements})
 
 
 @pytest.mark.long

@@ -24,7 +24,9 @@ __etcd_possible_directories:
 
 __etcd_definition:
   components: "{{ __etcd_objects_components }}"
-  files: "{{ __etcd_snapshot_wanted if etcd_snapshot_schedule else __etcd_snapshot_absent }}"
+  files: >-
+    {{ (__etcd_snapshot_wanted if etcd_snapshot_schedule else __etcd_snapshot_absent)
+    + (__etcd_upload_wanted if __etcd_uploads | bool else __etcd_upload_absent) }}
   action: "{{ __etcd_first_action }}"
   also:
     returns: "{{ __etcd_decision.returns | default(false) }}"

@@ -11,3 +11,23 @@ __etcd_snapshot_absent:
   - path: "{{ __etcd_snapshot_script }}"
   - path: /etc/systemd/system/etcd-snapshot.service
   - path: /etc/systemd/system/etcd-snapshot.timer
+
+# A run without the backup storage turns uploads off. So a copy of the cluster never keeps the directory of the original.
+__etcd_uploads: "{{ 'etcd_upload' in __etcd_self.kinds and cluster_topology.remote | length > 0 }}"
+__etcd_upload_script: /usr/local/lib/quorate/upload_snapshot.py
+__etcd_upload_script_text: "{{ lookup('ansible.builtin.file', 'upload_snapshot.py', rstrip=false) }}"
+__etcd_upload_config: /etc/etcd/upload.conf
+__etcd_upload_config_text: >-
+  {{ cluster_remote_member_settings | quorate.kubernetes.as_mapping
+  | quorate.kubernetes.upload_config(path=cluster_topology.remote.path, member=inventory_hostname, keep=cluster_remote_keep | default(30)) }}
+
+__etcd_upload_wanted:
+  - {path: "{{ __etcd_upload_script }}", content: "{{ __etcd_upload_script_text }}"}
+  - {path: "{{ __etcd_upload_config }}", content: "{{ __etcd_upload_config_text }}"}
+  - {path: /etc/systemd/system/etcd-upload.service, template: "{{ etcd_upload_unit_template }}"}
+  - {path: /etc/systemd/system/etcd-upload.timer, template: "{{ etcd_upload_timer_template }}"}
+__etcd_upload_absent:
+  - path: "{{ __etcd_upload_script }}"
+  - path: "{{ __etcd_upload_config }}"
+  - path: /etc/systemd/system/etcd-upload.service
+  - path: /etc/systemd/system/etcd-upload.timer

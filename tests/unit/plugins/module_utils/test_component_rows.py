@@ -98,6 +98,12 @@ def test_an_expulsion_names_its_credentials(component):
     assert set(component.credentials) <= set(named)
 
 
+def test_an_expulsion_names_the_key_with_which_members_upload():
+    assert _expulsion_report.list_exposed_variables(["etcd"], has_pools=False) == []
+    named = _expulsion_report.list_exposed_variables(["etcd", "etcd_upload"], has_pools=False)
+    assert named == ["cluster_remote_member_settings"]
+
+
 @each_component
 def test_its_files_are_in_its_directory_or_known_to_the_adoption(component, role_variables):
     definitions = find_definitions(component, role_variables)

@@ -7,6 +7,15 @@ workers_drain_surge: true
 cluster_remote: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/remote"
 pki_passphrase: only a test of passphrases
 
+# The tests serve only the folder members of the storage here.
+cluster_remote_member_settings:
+  type: webdav
+  url: http://192.168.77.1:18078/
+  user: uploader
+  pass: quorate-test-value-that-is-not-for-a-log
+# The tests start the service, so that they know which snapshot is the latest.
+etcd_snapshot_schedule: "2099-01-01 00:00"
+
 # The tests serve the programs of the lab here, for the machines of the pool.
 artifacts_mirror: http://192.168.77.1:18077/artifacts/
 cluster_pools:

@@ -125,11 +125,14 @@ def test_connected_machine_writes_only_plain_files_into_its_repository(name, kin
 
 
 def test_bundle_has_the_packages_of_all_kinds_of_hosts():
-    topology, kinds = {"api": {"balanced": False}}, [["etcd"], ["node", "virtual_address"], ["node", "node_metrics"]]
+    topology, kinds = (
+        {"api": {"balanced": False}},
+        [["etcd", "etcd_upload"], ["node", "virtual_address"], ["node", "node_metrics"]],
+    )
     needs = [_system_packages.list_needed(topology, kinds=one, of_node={"conntrack": "conntrack"}) for one in kinds]
     assert _system_packages.group_by_manager(needs) == {
-        "apt": ["apparmor", "conntrack", "haproxy", "iproute2", "keepalived", "openssl"],
-        "dnf": ["conntrack-tools", "haproxy", "iproute", "keepalived", "openssl"],
+        "apt": ["apparmor", "conntrack", "haproxy", "iproute2", "keepalived", "openssl", "rclone"],
+        "dnf": ["conntrack-tools", "haproxy", "iproute", "keepalived", "openssl", "rclone"],
     }
 
 

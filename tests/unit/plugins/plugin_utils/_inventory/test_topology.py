@@ -469,6 +469,17 @@ def test_endpoint_for_logs_is_required() -> None:
     )
 
 
+def test_uploads_need_snapshots() -> None:
+    settings = {"cluster_remote_member_settings": {"type": "s3"}}
+    [problem] = _topology.find_problems(inventory(**settings, etcd_snapshot_schedule=""))
+    assert "no member saves snapshots" in problem.what
+    hosts = _topology.build_topology(inventory(**settings, etcd_snapshot_schedule="daily"))["hosts"].values()
+    assert {("etcd" in host["kinds"], "etcd_upload" in host["kinds"]) for host in hosts} == {
+        (True, True),
+        (False, False),
+    }
+
+
 def test_all_problems_are_reported() -> None:
     cluster = inventory({"masters": ["m1", "m2"]}, cluster_version="1.99.0", cluster_domain="-", cluster_api_port=70000)
     assert len(list(_topology.find_problems(cluster))) == 5

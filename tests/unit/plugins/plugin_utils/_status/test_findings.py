@@ -592,6 +592,53 @@ def test_backup_on_the_remote_counts_also_beside_a_newer_local_one(days, expecte
     assert [one.what for one in _findings.run_checks(found)] == expected
 
 
+def name_snapshot(age):
+    return time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime(NOW - age))
+
+
+FAILED_UPLOAD = units(["etcd", "master", "node", "containerd"], **{"etcd-upload": "failed"})
+LATE_UPLOAD = "w the newest snapshot of m2 is not in b/c"
+
+
+@pytest.mark.parametrize(
+    ("host", "remote", "expected"),
+    [
+        pytest.param({"snapshot": NOW - DAY}, {}, [], id="an upload makes up for an old backup"),
+        pytest.param({"snapshot": NOW - 600}, {}, [], id="new snapshot"),
+        pytest.param({"snapshot": NOW - 7200}, {}, [LATE_UPLOAD], id="late"),
+        pytest.param(
+            {"snapshot": NOW - 600}, {"uploads": {"m2": name_snapshot(3 * DAY)}}, [LATE_UPLOAD], id="frequent snapshots"
+        ),
+        pytest.param(
+            {"snapshot": NOW - 7200},
+            {"uploads": {}},
+            ["w the last backup in b/c is 9 days old", LATE_UPLOAD],
+            id="never",
+        ),
+        pytest.param(
+            {"snapshot": NOW - 7200, **FAILED_UPLOAD}, {}, ["w the upload of snapshots has failed on m2"], id="failed"
+        ),
+        pytest.param(
+            {"snapshot": NOW - 7200, **FAILED_UPLOAD},
+            {"problem": "It is down.", "uploads": {}},
+            ["w the backup storage cannot be read: It is down", "w the upload of snapshots has failed on m2"],
+            id="storage is down",
+        ),
+        pytest.param(
+            {},
+            {"misdated_uploads": ["members/m2/20990101T000000Z.db"]},
+            ["w uploads in b/c are named after a later time, and are ignored: members/m2/20990101T000000Z.db"],
+            id="misdated",
+        ),
+    ],
+)
+def test_uploads_of_members(host, remote, expected):
+    usual = {"path": "b/c", "snapshot": name_snapshot(9 * DAY), "problem": "", "uploads": {"m2": name_snapshot(DAY)}}
+    found = facts(hosts={"m2": host})
+    found = dataclasses.replace(found, topology={**found.topology, "remote": {**usual, **remote}})
+    assert sorted(f"{one.state[0]} {one.what}" for one in _findings.run_checks(found)) == expected
+
+
 @pytest.mark.parametrize(
     ("days", "keys", "expected"),
     [

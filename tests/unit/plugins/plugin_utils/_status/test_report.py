@@ -108,7 +108,7 @@ def test_data_is_stable() -> None:
     assert (report["etcd"]["leader"], report["etcd"]["may_fail"], len(report["etcd"]["members"])) == ("m1", 0, 3)
     assert report["next_certificate"] == {"expires": "2027-02-05T20:00:00Z", "host": "w4", "component": "kubelet"}
     assert report["last_snapshot"] == "2027-01-15T07:00:00Z"
-    assert report["timers"] == {"renewal": None, "backup": None}
+    assert report["timers"] == {"renewal": None, "backup": None, "upload": None}
 
 
 @pytest.mark.parametrize(
