@@ -16,7 +16,7 @@ import re
 import tarfile
 from collections.abc import Iterable, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _generations, _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _generations, _vault
 
 NAME_PATTERN = re.compile(r"\d{8}T\d{6}Z\.pki\.vault")
 
@@ -46,7 +46,7 @@ def pack(files: Mapping[str, bytes], *, below: str = "pki/") -> bytes:
         for name, content in sorted(files.items()):
             entry = tarfile.TarInfo(below + name)
             entry.size = len(content)
-            entry.mode = 0o600
+            entry.mode = 0o700 if os.path.basename(name) == _authority.EXTERNAL_SIGNER else 0o600
             archive.addfile(entry, io.BytesIO(content))
     return gzip.compress(buffer.getvalue(), mtime=0)
 

@@ -251,8 +251,14 @@ class AuthorityStore:
 
     def check_signer(self, authority: str, certificate: str = CERTIFICATE) -> None:
         """Fail if the CA cannot sign."""
-        if not self.find_external_signer(authority):
+        signer = self.find_external_signer(authority)
+        if not signer:
             self.load_signer(authority, certificate)
+        elif not os.access(signer, os.X_OK):
+            raise AuthorityError(
+                f"The external signer {signer} is not executable. Run chmod 700 on it. "
+                "If its key is lost for good, delete it, and replace the CA with the playbook rotate_ca."
+            )
         for entry in self.read_certificates(f"{authority}/{certificate}")[:1]:
             if _has_expired(entry):
                 raise AuthorityError(
@@ -323,9 +329,13 @@ class AuthorityStore:
         return CERTIFICATE
 
     def find_external_signer(self, authority: str) -> str:
-        """Return the path of the external signer of a CA, or an empty string."""
+        """Return the path of the external signer of a CA, or an empty string.
+
+        One that has lost its mode, as in a copy, counts too. Otherwise a rotation would create the next key here.
+        """
         path = self.path(f"{authority}/{EXTERNAL_SIGNER}")
-        return path if os.access(path, os.X_OK) else ""
+        replaces_key = os.path.exists(path) and not os.path.exists(self.path(f"{authority}/{KEY}"))
+        return path if replaces_key or os.access(path, os.X_OK) else ""
 
     def _load_signer(self, authority: str, certificate: str) -> tuple[x509.Certificate, _x509.PrivateKey]:
         directory = self.path(authority)

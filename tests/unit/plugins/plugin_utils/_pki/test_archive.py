@@ -44,6 +44,12 @@ def test_symlinks_are_archived_with_their_content(directory: Path, tmp_path: Pat
     assert _archive.read_directory(str(directory))["kubernetes/ca.crt"] == b"company"
 
 
+def test_external_signer_is_executable_after_tar(tmp_path: Path) -> None:
+    subprocess.run(["tar", "-xz"], input=_archive.pack({**FILES, "kubernetes/sign": b""}), cwd=tmp_path, check=True)
+    modes = {path.name: path.stat().st_mode & 0o777 for path in tmp_path.glob("pki/*/*")}
+    assert (modes.pop("sign"), set(modes.values())) == (0o700, {0o600})
+
+
 @pytest.mark.parametrize("passphrase", ["secret", " secret \n"])
 def test_ansible_vault_and_tar_can_extract_the_archive(tmp_path: Path, passphrase: str) -> None:
     (tmp_path / "x.pki.vault").write_bytes(_archive.create_archive(FILES, passphrase))

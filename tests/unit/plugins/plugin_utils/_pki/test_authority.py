@@ -355,6 +355,16 @@ def with_program(pki: Path, keys: Path, *, change: str = "") -> _authority.Autho
     return store(pki)
 
 
+def test_signer_that_has_lost_its_mode_is_not_taken_for_a_lost_key(pki: Path, tmp_path: Path) -> None:
+    signing = with_program(pki, tmp_path / "keys")
+    (pki / "etcd/sign").chmod(0o600)
+    assert not signing.is_without_key("etcd")
+    with pytest.raises(_authority.AuthorityError, match="chmod 700"):
+        signing.issue(authority="etcd", common_name="root", organizations=[], minutes=10)
+    (tmp_path / "keys/etcd.key").rename(pki / "etcd/ca.key")
+    assert signing.issue(authority="etcd", common_name="root", organizations=[], minutes=10).certificate
+
+
 def test_program_signs_instead_of_the_key(pki: Path, tmp_path: Path) -> None:
     signing = with_program(pki, tmp_path / "keys")
     assert maker(pki).check() == []
