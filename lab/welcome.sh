@@ -30,7 +30,7 @@ What to try next:
         run an application with a volume, HTTPS and autoscaling on inventories/lab
     .venv/bin/python -m lab kill NAME
         power a host off without a shutdown; "start" instead of "kill" powers it on
-    kubectl --context admin@kubernetes-NAME get nodes
+    kubectl --context "\$(kubectl config current-context)-NAME" get nodes
         use the API server of the master NAME, for example if the first master is off
     ssh -i $cache/lab/id_ed25519 root@ADDRESS
         log in to a host: all components are systemd units, with their files in /etc/kubernetes and /etc/etcd

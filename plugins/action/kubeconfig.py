@@ -26,6 +26,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
     "server": {"type": "str", "required": True},
     "cluster_name": {"type": "str", "default": "kubernetes"},
+    "qualify_user": {"type": "bool", "default": False},
     "common_name": {"type": "str", "required": True},
     "organizations": {"type": "list", "elements": "str", "default": []},
     "days": {"type": "int", "default": 365},
@@ -127,4 +128,5 @@ def _build_wanted(arguments: Mapping[str, Any], store: _authority.AuthorityStore
         common_name=str(arguments["common_name"]),
         organizations=tuple(sorted(str(name) for name in arguments["organizations"])),
         trusted=store.read_trusted(AUTHORITY),
+        qualify_user=arguments["qualify_user"],
     )

@@ -491,7 +491,9 @@ def _add_cluster_records(state: _CheckState, templates: _templates.Templates) ->
         image_digests=_pins.select_image_digests(state.checksums),
         asks_for_iptables=_other_tools.asks_for_iptables(state.parsed.other_installer_settings),
     )
-    inventory, scale_problems = _scale_record.with_scale(inventory, state.store, abilities=state.arguments["abilities"])
+    inventory, scale_problems = _scale_record.with_scale(
+        inventory, state.store, abilities=state.arguments["abilities"], directory=directory
+    )
     play_hosts = state.task_vars.get("ansible_play_hosts_all") or ()
     inventory, version_problems = _version_record.with_versions(
         inventory, directory=directory, upgrades=state.playbook.upgrades, hosts=play_hosts

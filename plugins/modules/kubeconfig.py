@@ -44,6 +44,11 @@ options:
       - Cluster name in the file.
     type: str
     default: kubernetes
+  qualify_user:
+    description:
+      - Whether the entry of the user is named C(USER@CLUSTER), so that the files of several clusters work together in C(KUBECONFIG).
+    type: bool
+    default: false
   common_name:
     description:
       - Name of the user.

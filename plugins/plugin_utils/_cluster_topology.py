@@ -160,6 +160,7 @@ class Scale(TypedDict):
     pool_checks: bool
     node_protection: bool
     dns_port: int
+    label: str
 
 
 class Remote(TypedDict, total=False):
@@ -195,6 +196,7 @@ class Topology(TypedDict):
 
     run: str  # the token of this run. An observation counts only if it has it
     name: str  # cluster_name
+    label: str  # tells it from other clusters in kubeconfigs, alerts and logs; empty for older clusters
     domain: str  # cluster_domain
     layout: str  # stacked if the masters are the members of etcd, otherwise external
     is_new: bool  # whether pki has no keys yet

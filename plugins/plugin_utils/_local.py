@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import codecs
 import contextlib
+import hashlib
 import os
 import re
 import stat
@@ -149,3 +150,11 @@ def _sync_directory(path: str) -> None:
         os.fsync(handle)
     finally:
         os.close(handle)
+
+
+def name_directory(directory: str) -> str:
+    """Return a word of a cluster directory for people, and its digest. Installed timers depend on this result."""
+    path = os.path.realpath(directory)
+    word = os.path.basename(path.removesuffix("/inventory"))
+    digest = hashlib.sha256(os.fsencode(path)).hexdigest()[:6]
+    return "-".join([*re.findall(r"[A-Za-z0-9]+", word[:30]), digest])

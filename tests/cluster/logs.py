@@ -27,6 +27,7 @@ def role_variables(kinds: list[str], **settings: Any) -> dict[str, Any]:
         "inventory_hostname": "m1",
         "cluster_topology": {
             "name": "production",
+            "label": "",
             "hosts": {"m1": {"name": "m1", "kinds": kinds}},
             "binaries": {"otelcol_contrib": "/opt/quorate/otelcol_contrib/1.2.3/amd64"},
         },

@@ -126,6 +126,9 @@ def build_prometheus_config(
         "rule_files": ["rules.yml"],
         "scrape_configs": [_build_scrape_config(job) for job in list_jobs(topology, labels=labels)],
     }
+    if topology.get("label"):
+        # Without it, an Alertmanager takes the same alert of two clusters for one.
+        config["global"]["external_labels"] = {"cluster": topology["label"]}
     if alertmanagers:
         config["alerting"] = {"alertmanagers": [_build_alertmanager(url) for url in alertmanagers]}
     return config

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import re
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _size_table
@@ -28,6 +29,8 @@ WIDE_POD_NETWORK = "10.244.0.0/14"
 DNS_PORT = 53
 FORMER_DNS_PORT = 1053
 DNS_PORTS = (DNS_PORT, FORMER_DNS_PORT)
+
+_LABEL = re.compile(r"[A-Za-z0-9-]{0,63}")
 
 NEW_CLUSTER_DEFAULTS = {
     "events_by_size": "the size decides where Events are stored",
@@ -67,6 +70,8 @@ class ScaleRecord:
         node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of older clusters
             may not fit then.
         dns_port: the port of CoreDNS that the cluster was built with. Its NetworkPolicies may name it.
+        label: what tells a cluster with the default cluster_name from others. It is empty for older clusters, because
+            scripts and queries may use the names that these have.
     """
 
     size: int = _size_table.SIZES[0]
@@ -82,6 +87,7 @@ class ScaleRecord:
     pool_checks: bool = False
     node_protection: bool = False
     dns_port: int = FORMER_DNS_PORT
+    label: str = ""
 
 
 def grow(former: ScaleRecord, *, nodes: int, in_pools: int, chosen: int) -> ScaleRecord:
@@ -99,11 +105,14 @@ def parse(content: bytes | None) -> ScaleRecord:
         values = json.loads(content)
         choices = {name: values.get(name) is True for name in NEW_CLUSTER_DEFAULTS}
         port = values.get("dns_port", FORMER_DNS_PORT)
-        scale = ScaleRecord(values["size"], values["without_pools"], values["pod_network"], dns_port=port, **choices)
+        label = values.get("label", "")
+        scale = ScaleRecord(
+            values["size"], values["without_pools"], values["pod_network"], dns_port=port, label=label, **choices
+        )
         has_valid_sizes = scale.size in _size_table.SIZES and scale.without_pools in _size_table.SIZES
         has_valid_port = isinstance(port, int) and port in DNS_PORTS
         has_valid_network = scale.pod_network == "" or parse_ipv4_network(scale.pod_network)
-        if has_valid_sizes and has_valid_port and has_valid_network:
+        if has_valid_sizes and has_valid_port and has_valid_network and _LABEL.fullmatch(label):
             return scale
     except (AttributeError, KeyError, TypeError, ValueError):
         pass
@@ -123,6 +132,8 @@ def describe_changes(former: ScaleRecord, now: ScaleRecord) -> list[str]:
         lines.append(f"record in {FILE} that the settings are those for up to {now.size} nodes")
     if now.dns_port != former.dns_port:
         lines.append(f"record in {FILE} that CoreDNS listens on port {now.dns_port}")
+    if now.label != former.label:
+        lines.append(f"record in {FILE} that kubeconfigs, alerts and logs tell this cluster from others")
     for name, description in NEW_CLUSTER_DEFAULTS.items():
         if getattr(now, name) and not getattr(former, name):
             lines.append(f"record in {FILE} that {description}")

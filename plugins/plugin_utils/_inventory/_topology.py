@@ -141,6 +141,7 @@ def build_topology(
         room_for_nodes=_cluster_checks.count_node_subnets(inventory),
         is_new=inventory.is_new,
         name=inventory.get_setting("cluster_name"),
+        label=_choose_label(inventory),
         domain=inventory.get_setting("cluster_domain"),
         layout=STACKED if etcd == masters else EXTERNAL,
         versions=versions,
@@ -205,6 +206,14 @@ def build_topology(
         workers=list(inventory.workers),
         nodes=list(inventory.nodes),
     )
+
+
+def _choose_label(inventory: Inventory) -> str:
+    """Return cluster_name, or the recorded label in place of the default name. Older clusters have no label."""
+    name: str = inventory.get_setting("cluster_name")
+    if inventory.scale.label and name != inventory.defaults["cluster_name"]:
+        return name
+    return inventory.scale.label
 
 
 def _build_image_references(inventory: Inventory, versions: Mapping[str, str]) -> dict[str, dict[str, str]]:

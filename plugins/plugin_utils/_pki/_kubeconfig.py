@@ -37,6 +37,7 @@ class Kubeconfig:
         common_name: name of the user.
         organizations: groups of the user.
         trusted: CA bundle of the cluster.
+        qualify_user: whether the entry of the user has the name of the cluster too. kubectl merges files by these names.
     """
 
     cluster: str
@@ -45,6 +46,7 @@ class Kubeconfig:
     common_name: str
     organizations: tuple[str, ...]
     trusted: str
+    qualify_user: bool = False
 
     @property
     def servers(self) -> tuple[str, ...]:
@@ -58,6 +60,7 @@ def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
     for suffix, server in wanted.others:
         servers[f"{wanted.cluster}-{suffix}"] = server
     user = {"client-certificate-data": _encode_base64(certificate), "client-key-data": _encode_base64(key)}
+    user_entry = f"{wanted.common_name}@{wanted.cluster}" if wanted.qualify_user else wanted.common_name
     content = {
         "apiVersion": "v1",
         "kind": "Config",
@@ -65,9 +68,9 @@ def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
             {"name": name, "cluster": {"server": server, "certificate-authority-data": authorities}}
             for name, server in servers.items()
         ],
-        "users": [{"name": wanted.common_name, "user": user}],
+        "users": [{"name": user_entry, "user": user}],
         "contexts": [
-            {"name": f"{wanted.common_name}@{name}", "context": {"cluster": name, "user": wanted.common_name}}
+            {"name": f"{wanted.common_name}@{name}", "context": {"cluster": name, "user": user_entry}}
             for name in servers
         ],
         "current-context": f"{wanted.common_name}@{wanted.cluster}",
@@ -93,13 +96,16 @@ def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tupl
         for entry in rest:
             suffix = entry["name"][len(first["name"]) + 1 :]
             others.append((suffix, entry["cluster"]["server"]))
+        user_entry = parsed["users"][0]["name"]
+        qualify_user = content is not None and user_entry == f"{content.common_name}@{first['name']}"
         existing = Kubeconfig(
             cluster=first["name"],
             server=first["cluster"]["server"],
             others=tuple(others),
-            common_name=parsed["users"][0]["name"],
+            common_name=content.common_name if content and qualify_user else user_entry,
             organizations=content.organizations if content else (),
             trusted=_decode_base64(first["cluster"]["certificate-authority-data"]),
+            qualify_user=qualify_user,
         )
     except (yaml.YAMLError, LookupError, TypeError, ValueError, AttributeError, _x509.X509Error):
         raise KubeconfigError("it cannot be read") from None
@@ -205,6 +211,8 @@ def _find_differences(
         differences.append("the list of further servers differs")
     if content.common_name != wanted.common_name or existing.common_name != wanted.common_name:
         differences.append(f"user differs ({content.common_name}, wanted {wanted.common_name})")
+    if existing.qualify_user != wanted.qualify_user:
+        differences.append("the name of the user's entry differs")
     if existing.organizations != wanted.organizations:
         differences.append(
             f"groups differ ({', '.join(existing.organizations)}, wanted {', '.join(wanted.organizations)})"

@@ -27,11 +27,15 @@ POD_NETWORK = "cluster_pod_network"
 
 
 def with_scale(
-    inventory: Inventory, store: _authority.AuthorityStore | None, *, abilities: Collection[str] = ()
+    inventory: Inventory,
+    store: _authority.AuthorityStore | None,
+    *,
+    abilities: Collection[str] = (),
+    directory: str = "",
 ) -> tuple[Inventory, list[Problem]]:
     """Add the record to the inventory, and the default of the pod network that follows from it.
 
-    C(abilities) are the features that all kernels of a new cluster have.
+    C(abilities) are the features that all kernels of a new cluster have. C(directory) is the cluster directory.
     """
     if store is None:
         return inventory, []
@@ -46,6 +50,8 @@ def with_scale(
         return inventory, [Problem(place=store.directory, what=str(error).rstrip("."), remedy=remedy)]
     is_new = not os.path.exists(store.path(_authority.SIGNING_KEY))
     scale = _with_new_defaults(recorded, abilities) if is_new else recorded
+    if is_new and directory and not scale.label:
+        scale = dataclasses.replace(scale, label=_local.name_directory(directory))
     inventory = dataclasses.replace(inventory, scale=scale, is_new=is_new)
     return _choose_pod_network(inventory), []
 

@@ -9,12 +9,12 @@ A timer is known by its command, because its name is a setting, and may belong t
 from __future__ import annotations
 
 import dataclasses
-import hashlib
 import os
 import re
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _units
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 
 UNIT_DIRECTORY = "/etc/systemd/system"
 
@@ -61,7 +61,7 @@ def choose_name(name: str, *, service: str, sources: Sequence[str], directory: s
         sources: the inventory of this run.
         directory: the cluster directory.
     """
-    unique_name = f"{name}-{_build_suffix(directory)}"
+    unique_name = f"{name}-{_local.name_directory(directory)}"
     if _is_installed(unique_name):
         return unique_name
     if not _is_installed(name):
@@ -75,14 +75,6 @@ def choose_name(name: str, *, service: str, sources: Sequence[str], directory: s
 def _is_installed(name: str) -> bool:
     """A stopped or disabled timer counts too, because its owner may start it again."""
     return os.path.exists(f"{UNIT_DIRECTORY}/{name}.service")
-
-
-def _build_suffix(directory: str) -> str:
-    """Return a word of the cluster directory for people, and its digest. Installed timers depend on this result."""
-    path = os.path.realpath(directory)
-    word = os.path.basename(path.removesuffix("/inventory"))
-    digest = hashlib.sha256(os.fsencode(path)).hexdigest()[:6]
-    return "-".join([*re.findall(r"[A-Za-z0-9]+", word[:30]), digest])
 
 
 def _list_inventories(command: str) -> list[str]:

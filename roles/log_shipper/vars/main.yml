@@ -55,7 +55,7 @@ __log_shipper_config:
         exporters: ["{{ __log_shipper_exporter }}"]
 
 __log_shipper_resource:
-  k8s.cluster.name: "{{ cluster_topology.name }}"
+  k8s.cluster.name: "{{ cluster_topology.label or cluster_topology.name }}"
   k8s.node.name: "{{ __log_shipper_self.name }}"
 
 # While the queue is full, a receiver waits and reads nothing.

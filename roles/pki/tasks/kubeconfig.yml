@@ -8,7 +8,8 @@
     keep_server: "{{ not cluster_topology.api.has_own_endpoint }}"
     # One more context for each API server, for use when the endpoint is down.
     other_servers: "{{ cluster_topology.api.servers }}"
-    cluster_name: "{{ cluster_topology.name }}"
+    cluster_name: "{{ cluster_topology.label or cluster_topology.name }}"
+    qualify_user: "{{ cluster_topology.label | length > 0 }}"
     days: "{{ pki_certificate_days }}"
     renew_before_days: "{{ pki_renew_before_days }}"
     renew_only: "{{ __pki_renew_only }}"

@@ -33,6 +33,12 @@ def targets(**settings: bool) -> dict[str, list[str]]:
     }
 
 
+@pytest.mark.parametrize(("label", "expected"), [("", None), ("staging", {"cluster": "staging"})])
+def test_alerts_name_a_cluster_that_has_a_label(label: str, expected: object) -> None:
+    config = _scraping.build_prometheus_config({**topology(), "label": label})
+    assert config["global"].get("external_labels") == expected
+
+
 def test_targets_of_each_component() -> None:
     assert targets() == {
         "kube-apiserver": ["192.0.2.2:8443"],

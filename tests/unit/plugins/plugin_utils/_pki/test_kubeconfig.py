@@ -103,6 +103,28 @@ def test_reason_for_each_difference(
     assert reasons(store, wanted, text) == [reason]
 
 
+@pytest.mark.parametrize("user", ["admin", "anna@kubernetes"])
+@pytest.mark.parametrize("qualifies", [False, True])
+def test_entry_of_the_user_keeps_its_name_in_a_renewal(
+    store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig, user: str, *, qualifies: bool
+) -> None:
+    wanted = dataclasses.replace(wanted, common_name=user, qualify_user=qualifies)
+    text = written(store, wanted).encode()
+    parsed = yaml.safe_load(text)
+    names = {parsed["users"][0]["name"], *(entry["context"]["user"] for entry in parsed["contexts"])}
+    assert names == {f"{user}@kubernetes" if qualifies else user}
+    assert reasons(store, wanted, text) == []
+    renewal = _kubeconfig.plan_renewal(
+        text,
+        issuer=store.read_issuer("kubernetes"),
+        authorities=store.read_known("kubernetes"),
+        renew_before_days=60,
+        now=time.time() + (DAYS - 1) * 86400,
+    )
+    assert renewal
+    assert renewal[0] == wanted
+
+
 def test_certificate_that_expires_soon_is_a_reason(
     store: _authority.AuthorityStore, wanted: _kubeconfig.Kubeconfig
 ) -> None:

@@ -55,6 +55,21 @@ def test_cluster_of_an_earlier_version_keeps_its_network_and_its_folder(store, t
     assert not (tmp_path / "pki/scale.json").exists()
 
 
+def test_only_a_new_cluster_gets_a_label_and_keeps_it_in_another_checkout(store, tmp_path):
+    def build(directory, **settings):
+        found, _problems = _scale_record.with_scale(inventory(**settings), store, directory=str(tmp_path / directory))
+        return _topology.build_topology(found)
+
+    first = build("a/staging/inventory")
+    assert first["label"].startswith("staging-")
+    assert first["label"] != build("b/staging/inventory")["label"]
+    _scale_record.record(store, first, apply=True)
+    make_keys(store)
+    assert (build("clone")["label"], build("clone", cluster_name="shop")["label"]) == (first["label"], "shop")
+    (tmp_path / "pki/scale.json").unlink()
+    assert (build("clone")["label"], build("clone", cluster_name="shop")["label"]) == ("", "")
+
+
 def test_read_only_folder_keeps_working(store):
     make_keys(store)
     with mock.patch.object(_local, "write_private", side_effect=_local.LocalError("Read-only file system")):
