@@ -49,6 +49,8 @@ WITH_OLDER_RUNC = ("679dc41d",)
 WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
 # Their units differ from those of today only in what needs no restart.
 WITHOUT_RESTART = ("4416c80f", "2195d259")
+# Its new clusters reserve resources, so status does not advise that.
+WITH_RESERVED_RESOURCES = ("2195d259",)
 # Their rotations end with a backup, so their latest snapshot has the Secret `after`.
 WITH_BACKUP_AFTER_ROTATION = ("4416c80f", "2195d259")
 
@@ -196,7 +198,8 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
         limits = run_command(hosts[name], f"systemctl show --value --property=StartLimitIntervalUSec {' '.join(units)}")
         assert set(limits.split()) == {"0"}, name
     assert built.api.get("/api/v1/nodes/m1")["status"]["allocatable"] == allocatable
-    assert "workers_reserve_resources" in [note.get("setting") for note in status(built, inventory)[1]["notes"]]
+    advised = [note.get("setting") for note in status(built, inventory)[1]["notes"]]
+    assert ("workers_reserve_resources" in advised) == (built.commit not in WITH_RESERVED_RESOURCES)
 
 
 def test_site_keeps_the_cluster_and_its_data(
