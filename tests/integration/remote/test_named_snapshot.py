@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.action import etcd_survivors
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
 from tests import snapshots
@@ -32,3 +34,18 @@ def test_named_snapshot_is_fetched_and_verified(tmp_path):
     assert list(local.iterdir()) == [local / OLDER]
     (local / LOCAL).write_bytes(content)
     assert backups.list_snapshots() == [OLDER, DAMAGED, LOCAL]
+
+
+def test_recovery_compares_the_survivors_with_the_newest_upload(tmp_path, monkeypatch):
+    monkeypatch.setattr(_ansible, "get_setting", lambda _name: str(tmp_path))
+    storage, upload = tmp_path / "storage", f"members/m1/{LOCAL}"
+    for name, revision in ((f"snapshots/{OLDER}", 5), (upload, 9)):
+        (storage / name).parent.mkdir(parents=True)
+        snapshots.write(storage / name, {"/a": b"1"}, first_revision=revision)
+    remote = {"path": str(storage), "snapshot": OLDER, "uploads": {"m1": LOCAL}}
+    backups, _notes = etcd_survivors._read_backups(str(tmp_path / "local"), {"remote": remote}, settings={})
+    assert {backup.name: backup.revision for backup in backups} == {f"snapshots/{OLDER}": 5, upload: 9}
+
+    missing = {**remote, "uploads": {"m2": LOCAL}}
+    backups, notes = etcd_survivors._read_backups(str(tmp_path / "local"), {"remote": missing}, settings={})
+    assert ([backup.revision for backup in backups], "not compared" in notes[0]) == ([5], True)
