@@ -87,7 +87,7 @@ class ActionModule(_host_action.HostAction):
                 )
             except _selection.NotInSnapshotError as error:
                 raise RestoreError(
-                    f"Nothing was restored from {snapshot}. {strip_unprintable(str(error))} "
+                    f"Nothing was restored from {upload or snapshot}. {strip_unprintable(str(error))} "
                     f"{_suggest_snapshots(backups, snapshot)}"
                 ) from None
             if upload:
@@ -116,7 +116,8 @@ class ActionModule(_host_action.HostAction):
         decode = functools.partial(self._decode, arguments=arguments, task_vars=task_vars)
         objects, unreadable = _values.read_objects(values, keys=search.keys, decode=decode)
         if unreadable and not arguments["skip_unreadable"]:
-            lines = [f"Nothing was changed, because {len(unreadable)} of the objects in {snapshot} cannot be read:"]
+            source = backups.find_upload(arguments["snapshot"]) or snapshot
+            lines = [f"Nothing was changed, because {len(unreadable)} of the objects in {source} cannot be read:"]
             lines += [f"  {to_one_line(problem)}" for problem in unreadable[:MAX_SHOWN]]
             if search.missing:
                 lines += search.problems[:MAX_SHOWN]

@@ -53,8 +53,9 @@ def test_upload_of_a_member_is_read_and_named(control, snapshot, tmp_path):
     (tmp_path / upload).parent.mkdir(parents=True)
     (tmp_path / upload).write_bytes(snapshot.read_bytes())
     control.topology = {"remote": {"path": tmp_path, "uploads": {"m1": Path(upload).name}}}
-    check = control.run("--check", namespace="office", names="secret/first")
-    assert check.result["plan"] == ["create secret/first"]
+    assert f"objects in {upload} cannot be read" in control.run(namespace="office").message
+    check = control.run("--check", namespace="office", skip_unreadable=True)
+    assert check.result["plan"] == ["create secret/first", "create secret/second"]
     assert check.result["notes"][0].startswith(f"{upload} is an upload of a member")
 
 
