@@ -325,7 +325,7 @@ CHECKS = (
         "room_for_nodes",
         "Does the pod network have room for more nodes?",
         _pod_network.check_capacity,
-        "Remove nodes, or move to a cluster with a larger pod network.",
+        "Give new nodes smaller subnets with `node-cidr-mask-size`, or remove nodes.",
     ),
     Check(
         "checkout",
