@@ -166,7 +166,10 @@ class Run:
         )
         remote = {"path": state.storage.path, "owner": owner, "snapshot": "", "problem": "", "has_newer_keys": False}
         try:
-            return _remote_state._validate_and_fetch(state, remote, directory=self.checkout.directory).remote
+            fetched = _remote_state._validate_and_fetch(
+                state, remote, directory=self.checkout.directory, member_settings={}
+            )
+            return fetched.remote
         except _client.StorageError as error:
             raise Refused(str(error)) from error
 

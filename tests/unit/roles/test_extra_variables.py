@@ -10,7 +10,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._expr
 )
 
 EXPRESSION = re.compile(r"\{\{.*?\}\}(?!\})|\{%.*?%\}", re.DOTALL)
-PARSED = re.compile(r"( \| default\(.*?\))? \| quorate\.kubernetes\.as_(list|mapping|declared)| and | is not none")
+# The last two call as_declared themselves.
+PARSERS = "as_list|as_mapping|as_declared|trusted_cas|trust_inputs"
+PARSED = re.compile(rf"( \| default\(.*?\))? \| quorate\.kubernetes\.({PARSERS})| and | is not none")
 MERGED = re.compile(r"merge_settings\([^()]*$")
 
 
