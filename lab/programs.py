@@ -15,7 +15,7 @@ from plugins.module_utils import _component_table
 
 from .archive import ROOT, USUAL_PATH, Image
 from .process import LabError
-from .versions import IMAGES_FROM_KUBERNETES, PACKAGES, minor
+from .versions import IMAGES_FROM_KUBERNETES, PACKAGES, VELERO_PLUGIN, minor
 
 GO = "1.26.0"
 # For modules that need a later minor version of Go than the machine has. The go command downloads it from the module proxy.
@@ -32,6 +32,7 @@ class Recipe:
     tools: Mapping[str, str]  # file -> Go package
     modules: Mapping[str, str]  # Go module -> its version
     replaced: Mapping[str, str] = field(default_factory=dict)  # dependency -> the version to use, whichever is required
+    forks: Mapping[str, str] = field(default_factory=dict)  # dependency -> the module and version to use in its place
     variables: Mapping[str, str] = field(default_factory=dict)  # Go variable -> value; what --version prints
     cgo: tuple[str, ...] = ()  # architectures on which the program has parts in C
     libraries: tuple[str, ...] = ()  # Debian packages with the static C libraries that it links
@@ -267,6 +268,31 @@ def _local_path_provisioner(version: str) -> Recipe:
     )
 
 
+def _velero(version: str) -> Recipe:
+    module, plugin = "github.com/vmware-tanzu/velero", "github.com/vmware-tanzu/velero-plugin-for-aws"
+    return Recipe(
+        package="velero",
+        version=version,
+        tools={
+            "velero": f"{module}/cmd/velero",
+            "velero-restore-helper": f"{module}/cmd/velero-restore-helper",
+            "velero-plugin-for-aws": f"{plugin}/velero-plugin-for-aws",
+            "cp-plugin": f"{plugin}/hack/cp-plugin",
+        },
+        modules={module: f"v{version}", plugin: f"v{VELERO_PLUGIN}"},
+        # Module proxies lack Velero's version of cli-runtime, which only prints tables. The others stay Velero's own.
+        replaced={
+            "k8s.io/cli-runtime": "v0.36.7",
+            **dict.fromkeys(("k8s.io/api", "k8s.io/apimachinery", "k8s.io/client-go"), "v0.33.12"),
+            "k8s.io/kube-openapi": "v0.0.0-20250318190949-c8a335a9a2ff",
+            "github.com/google/gnostic-models": "v0.6.9",
+        },
+        # As in the go.mod of Velero.
+        forks={"github.com/kopia/kopia": "github.com/project-velero/kopia v0.0.0-20251230033609-d946b1e75197"},
+        variables={f"{module}/pkg/buildinfo.Version": f"v{version}"},
+    )
+
+
 METALLB = "go.universe.tf/metallb"
 
 
@@ -319,6 +345,7 @@ _RECIPES: Mapping[str, Callable[[str], Recipe]] = {
     "csi_attacher": _csi_attacher,
     "csi_mock_driver": _csi_mock_driver,
     "kwok": _kwok,
+    "velero": _velero,
     "kube_network_policies": _kube_network_policies,
     "local_path_provisioner": _local_path_provisioner,
     "metallb_controller": partial(_metallb, "controller"),
@@ -358,6 +385,7 @@ def go_mod(build: Recipe, *, staging: tuple[str, ...] = ()) -> str:
     lines += [f"tool {tool}" for tool in sorted(tools)]
     lines += [f"require {module} {version}" for module, version in sorted(build.modules.items())]
     lines += [f"replace {module} => {module} {version}" for module, version in sorted(build.replaced.items())]
+    lines += [f"replace {module} => {fork}" for module, fork in sorted(build.forks.items())]
     lines += [f"replace {module} => {module} v0.{build.version.split('.', 1)[1]}" for module in sorted(staging)]
     return "\n".join(lines) + "\n"
 

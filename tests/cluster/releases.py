@@ -29,6 +29,7 @@ NOT_INSTALLED = (
     "metrics_server",
     "node_exporter",
     "otelcol_contrib",
+    "velero",
     *versions.ADDONS,
 )
 

@@ -27,6 +27,7 @@ BINARIES = {
     "cilium": "lab.cilium",
     "manual_tools": "tests.manual.tools",
     "old_runc": f"lab binaries --only runc --runc {OLD_RUNC}",
+    "postgres": "lab.postgres",
     "previous_kubernetes": f"lab binaries --kubernetes {versions.PREVIOUS['kubernetes']}",
     "runtimes": "lab runtimes",
     **{package: f"lab binaries --only {package}" for package in versions.PACKAGES},
