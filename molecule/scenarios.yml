@@ -93,6 +93,11 @@ ecosystem:
   tier: long
   binaries: [busybox, cert_manager, gateway_api, traefik]
 
+volumes:
+  tier: long
+  binaries: [busybox, local_path_provisioner, postgres, velero]
+  untimed: true
+
 air_gap:
   tier: long
   binaries: [previous_kubernetes, addons]

@@ -14,11 +14,11 @@ from tests.cluster.wait import wait_until
 
 
 @contextlib.contextmanager
-def s3_server(folder, *, address="127.0.0.1"):
+def s3_server(folder, *, address="127.0.0.1", port=0):
     """Yields the cluster_remote_settings of its administrator. It has the bucket C(backups)."""
     program = tools.find("minio", package="minio-server")
-    port, keys = free_port(), {"MINIO_ROOT_USER": "team", "MINIO_ROOT_PASSWORD": "key-of-the-bucket"}
-    (folder / "s3/backups").mkdir(parents=True)
+    port, keys = port or free_port(), {"MINIO_ROOT_USER": "team", "MINIO_ROOT_PASSWORD": "key-of-the-bucket"}
+    (folder / "s3/backups").mkdir(parents=True, exist_ok=True)
     command = [program, "server", "--quiet", f"--address={address}:{port}", folder / "s3"]
     with subprocess.Popen(command, env={**os.environ, **keys, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"}) as server:
         try:

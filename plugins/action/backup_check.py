@@ -41,7 +41,7 @@ USER_KEY = (
     "The snapshot has values that the provider {provider} encrypts. "
     "Its key {name} is not in pki, so keep that safe yourself."
 )
-NO_VOLUMES = "The backup does not contain the data of {number} PersistentVolume{s}. Back that up separately."
+NO_VOLUMES = "The backup does not contain the data of {number} PersistentVolume{s}. Back that up separately: see docs/volumes.md."
 NOT_LATEST = (
     "The snapshot {later} has a later time than the new one, so it counts as the latest. "
     "Correct the clock, or move that file away."

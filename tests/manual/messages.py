@@ -15,7 +15,8 @@ from tests.manual.pages import ROOT
 
 FOREIGN = Path(__file__).with_name("foreign_messages.txt")
 COMMAND = re.compile(
-    r"(ansible[\w-]*|apt|chmod|crictl|ctr|dnf|docker|etcd[cu]tl|git|helm|ip|journalctl|kubeadm|kubectl|make|nft|openssl|pip|rclone|ssh[\w-]*|sudo|systemctl) "
+    r"(ansible[\w-]*|apt|chmod|crictl|ctr|dnf|docker|etcd[cu]tl|git|helm|ip|journalctl|kubeadm|kubectl|make|nft"
+    r"|openssl|pip|rclone|ssh[\w-]*|sudo|systemctl|velero) "
 )
 # Code that is no message: it has options, an assignment, a template or a collection, or begins with a variable.
 CODE = re.compile(r"(^| )--?[a-z]|^\S+ ?=|[{\[]|^[a-z]+_\w+: ")

@@ -115,6 +115,8 @@ def test_metrics_of_all_alerts_exist(files: Path) -> None:
     }
     labels = {"error_type", "priority_level"}
     functions = {"histogram_quantile", "min_over_time"}
+    # The scenario volumes has Velero.
+    named = {name for name in named if not name.startswith("velero_")}
     assert named - labels - functions - AFTER_AN_EVENT - set(query("label/__name__/values")) == set()
 
 

@@ -35,6 +35,7 @@ SIGNING_REQUESTS = "signing_requests"
 ENDED_PODS = "ended_pods"
 WEBHOOK_PODS = "webhook_pods"
 LATENCY = "latency"
+VOLUME_BACKUPS = "volume_backups"
 PROBE_NAMES = (
     CONDITIONS,
     TAINTS,
@@ -54,6 +55,7 @@ PROBE_NAMES = (
     ENDED_PODS,
     WEBHOOK_PODS,
     LATENCY,
+    VOLUME_BACKUPS,
 )
 
 CLOUD_CONTROLLER = "cloud-controller-manager"
@@ -68,6 +70,12 @@ SLOW_ETCD = "etcd"
 SLOW_WEBHOOK = "webhook"
 THROTTLED = "flowschema"
 SLOW_SERVER = "server"
+
+LAST_BACKUP = "was last saved"
+"""The cause of a symptom that only says when Velero has saved a claim, because the control node knows what is too old.
+
+Its time is 0 for never. Its object is a schedule of Velero, if there is one.
+"""
 
 DRY_RUN_NAME = "quorate-status"
 DRY_RUN_IMAGE = "registry.k8s.io/pause:3.10"

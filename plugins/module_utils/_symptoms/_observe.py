@@ -23,6 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
     _pod_creation,
     _signing_requests,
     _terminating,
+    _volume_backups,
     _webhook_pods,
     _webhooks,
     _workloads,
@@ -80,6 +81,7 @@ PROBES = {
     _model.ENDED_PODS: Probe(_workloads.probe_ended_pods),
     _model.WEBHOOK_PODS: Probe(_webhook_pods.probe_webhook_pods),
     _model.LATENCY: Probe(_latency.probe_latency, lambda symptom: (symptom.kind, symptom.subject)),
+    _model.VOLUME_BACKUPS: Probe(_volume_backups.probe_volume_backups),
 }
 
 

@@ -20,6 +20,10 @@ METRICS_KIND = "node_metrics"
 SECRET = "quorate-monitoring"
 """Name of the Secret with the client certificate, for the Prometheus Operator."""
 
+VELERO_ADDON = "velero-metrics"
+"""The entry of C(addons_extra) in docs/volumes.md that lets Prometheus read VELERO_PATH at the API servers."""
+VELERO_PATH = "/api/v1/namespaces/velero/services/velero:http-monitoring/proxy/metrics"
+
 OWN_LABELS = "quorate"
 KUBE_PROMETHEUS_LABELS = "kube-prometheus"
 
@@ -79,6 +83,8 @@ def _iter_jobs(topology: Topology) -> Iterator[ScrapeJob]:
         yield ScrapeJob(component.name, component.name, targets, server_name="localhost" if is_controller else "")
         if component.name == "kubelet":
             yield ScrapeJob("cadvisor", "cadvisor", targets, path="/metrics/cadvisor")
+        if component.name == "kube-apiserver" and VELERO_ADDON in topology.get("addons", ()):
+            yield ScrapeJob("velero", "velero", targets, path=VELERO_PATH)
 
 
 def _find_urls(host: Host, api: Api) -> dict[str, str]:

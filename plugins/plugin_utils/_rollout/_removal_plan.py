@@ -213,6 +213,6 @@ def _describe_volumes(request: RemovalRequest, state: ClusterState) -> tuple[lis
         return [unknown], f"Run again. To remove the hosts anyway, {ABANDON_HINT}"
     lines = _volume_report.format_lines(state.volumes, request.hosts)
     if lines:
-        loss = "The data of these volumes stays on the hosts, and no backup has it. Their pods cannot move to another node:"
-        return [loss, *lines], f"Copy the data that you need. To confirm, {ABANDON_HINT}"
+        loss = "The data of these volumes stays on the hosts, and no etcd snapshot has it. Their pods cannot move to another node:"
+        return [loss, *lines], f"Move the volumes that you need: see docs/volumes.md. To confirm, {ABANDON_HINT}"
     return [], ""

@@ -24,6 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _processes,
     _symptoms,
     _versions,
+    _volume_backups,
     _workers,
     _workloads,
 )
@@ -283,6 +284,12 @@ CHECKS = (
         "Do the members upload their snapshots, if they should?",
         _backups.check_uploads,
         "Read `journalctl -u etcd-upload` on the member.",
+    ),
+    Check(
+        "volume_backups",
+        "If Velero has a schedule, do its backups succeed, and does each volume have a recent one?",
+        _volume_backups.check_volume_backups,
+        "Remove the cause that Velero names, start the pod of the volume, and make a backup.",
     ),
     Check("drill", "Has the last drill passed, and is it recent?", _backups.check_drill, "Run `drill`."),
     Check(

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _symptoms,
     _terms,
     _version_notes,
+    _volume_backups,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._report_types import (
@@ -75,6 +76,7 @@ def _build_notes(facts: ClusterFacts) -> list[dict[str, str]]:
     notes.extend(_hardening.build_notes(facts.machines))
     reserves_by_default = facts.topology["scale"]["node_protection"]
     notes.extend(_reservation_notes.build_notes(facts.machines, reserves_by_default=reserves_by_default))
+    notes.extend(_volume_backups.build_notes(facts))
     return notes
 
 

@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     ADDONS,
     ADMISSION,
     API,
+    BACKUPS,
     BROKEN,
     DNS,
     NETWORK,
@@ -45,6 +46,7 @@ PROBE_TOPICS = {
     _symptoms_model.ENDED_PODS: (WORKLOADS, "ended pods"),
     _symptoms_model.WEBHOOK_PODS: (ADMISSION, "the pods of webhooks"),
     _symptoms_model.LATENCY: (API, "the speed of the API"),
+    _symptoms_model.VOLUME_BACKUPS: (BACKUPS, "the backups of volumes"),
 }
 """The category of each probe, and what it is about."""
 

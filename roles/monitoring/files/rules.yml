@@ -164,6 +164,29 @@ groups:
         annotations:
           summary: "No drill has passed for 30 days. Last passed drill: {{ $value | humanizeTimestamp }}."
           runbook_url: docs/alerts.md#drillold
+      # Each schedule has a counter, but only one with a good backup has a time.
+      - alert: VolumeBackupOld
+        expr: >-
+          max by (schedule) (velero_backup_attempt_total{schedule!=""})
+          unless max by (schedule) (velero_backup_last_successful_timestamp) > time() - 6 * 86400
+        for: 24h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last good backup of Velero's schedule {{ $labels.schedule }} is older than a week, or there is none."
+          runbook_url: docs/alerts.md#volumebackupold
+      # velero_backup_last_status is of no use: Velero sets it to success again within a minute.
+      - alert: VolumeBackupFailed
+        expr: >-
+          max by (schedule) (
+          increase(velero_backup_failure_total{schedule!=""}[12h]) > 0
+          or increase(velero_backup_partial_failure_total{schedule!=""}[12h]) > 0
+          or increase(velero_backup_validation_failure_total{schedule!=""}[12h]) > 0)
+        labels:
+          severity: warning
+        annotations:
+          summary: "A backup of Velero's schedule {{ $labels.schedule }} has failed in the last 12 hours."
+          runbook_url: docs/alerts.md#volumebackupfailed
   - name: Control plane
     rules:
       - alert: ApiErrors

@@ -40,6 +40,6 @@ __reset_volumes: >-
 
 __reset_question: "{{ __reset_question_with_volumes if __reset_volumes else 'To confirm, add -e reset_confirmed=true' }}"
 __reset_question_with_volumes: |-
-  The cluster loses these volumes. Their data stays on the hosts, and no backup has it:
+  The cluster loses these volumes. Their data stays on the hosts, and no etcd snapshot has it:
   {{ __reset_volumes }}
   Copy the data that you need. To confirm, add -e reset_confirmed=true -e reset_abandon_volumes=true

@@ -881,3 +881,102 @@ def test_objects_that_hang_in_terminating(cluster, status):
         "Pod default/running hangs in Terminating: the kubelet of w1 has not confirmed the end of its containers",
     ]
     assert sum("example.com/hold" in output for output in status.outputs) >= 3
+
+
+class Velero:
+    """Writes what Velero would. The scenario volumes has the real one."""
+
+    KINDS = ("Backup", "BackupStorageLocation", "PodVolumeBackup", "Schedule")
+
+    def __init__(self, status):
+        self.status = status
+
+    def install(self):
+        schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+        for kind in self.KINDS:
+            plural = f"{kind.lower()}s"
+            spec = {
+                "group": "velero.io",
+                "scope": "Namespaced",
+                "names": {"kind": kind, "plural": plural},
+                "versions": [{"name": "v1", "served": True, "storage": True, "schema": schema}],
+            }
+            definition = {"metadata": {"name": f"{plural}.velero.io"}, "spec": spec}
+            self.status.cluster.api.request(
+                "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", method="POST", body=definition
+            )
+        self.status.cluster.kubectl("wait", "--for=condition=Established", "crd", "--all")
+        self.create("Schedule", "daily", phase="Enabled")
+
+    def create(self, kind, name, *, labels=None, **state):
+        metadata = {"name": name, "labels": {f"velero.io/{key}": value for key, value in (labels or {}).items()}}
+        body = {"apiVersion": "velero.io/v1", "kind": kind, "metadata": metadata, "status": state}
+        return self.status.create(f"/apis/velero.io/v1/namespaces/default/{kind.lower()}s", body)["metadata"]["uid"]
+
+    def back_up(self, name, copies, *, days, phase="Completed", **state):
+        """`copies` has the phase of each copy, by the UID of its claim."""
+        start = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(examples.NOW - days * 24 * HOUR))
+        uid = self.create("Backup", name, labels={"schedule-name": "daily"}, phase=phase, startTimestamp=start, **state)
+        for claim, result in copies.items():
+            labels = {"backup-uid": uid, "pvc-uid": claim}
+            self.create("PodVolumeBackup", f"{name}-{claim}", labels=labels, phase=result, startTimestamp=start)
+
+
+def create_claim(status, name, *, phase="Bound", **metadata):
+    path = "/api/v1/namespaces/default/persistentvolumeclaims"
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    claim = status.create(path, {"metadata": {"name": name, **metadata}, "spec": spec})
+    status.cluster.patch(f"{path}/{name}/status", {"status": {"phase": phase}})
+    return claim["metadata"]["uid"]
+
+
+def test_volumes_without_velero_get_only_a_note(status):
+    create_claim(status, "data")
+    create_claim(status, "unused", phase="Pending")
+    create_claim(status, "cache", labels={"velero.io/exclude-from-backup": "true"})
+    create_claim(status, "scratch", ownerReferences=[{"apiVersion": "v1", "kind": "Pod", "name": "web", "uid": "1"}])
+    report = _report.build_report(status.facts("volume_backups"))
+    assert (report["state"], report["unchecked"]) == ("healthy", [])
+    assert [note["what"] for note in report["notes"] if note["category"] == "backups"] == [
+        "no backup is known of the data in the claim default/data. See docs/volumes.md"
+    ]
+
+
+def test_each_volume_needs_a_recent_copy_whatever_the_backup_reports(status):
+    velero = Velero(status)
+    velero.install()
+    saved, skipped, broken, lost = (create_claim(status, name) for name in ("saved", "skipped", "broken", "lost"))
+    velero.back_up("first", {saved: "Completed", skipped: "Completed"}, days=9)
+    velero.back_up("second", {saved: "Completed", broken: "Failed"}, days=2, phase="PartiallyFailed")
+    velero.back_up("third", {lost: "Completed"}, days=1, phase="Failed")
+    velero.back_up("no-dump", {lost: "Completed"}, days=1, phase="PartiallyFailed", hookStatus={"hooksFailed": 1})
+    velero.back_up("last", {}, days=0)
+    assert status("volume_backups") == [
+        "warning: Velero has no backup of the claim default/broken, default/lost",
+        "warning: Velero has not saved the claim default/skipped for 9 days",
+    ]
+    assert set(status.commands) == {"velero --namespace=default backup create --from-schedule=daily --wait"}
+
+    velero.back_up("with-snapshots", {}, days=0, csiVolumeSnapshotsCompleted=1)
+    report = _report.build_report(status.facts("volume_backups"))
+    assert len(report["findings"]) == 1
+    assert [one["what"] for one in report["unchecked"]] == ["the backups of volumes (those that may be in snapshots)"]
+
+
+def test_what_keeps_velero_from_making_safe_backups(status):
+    velero = Velero(status)
+    velero.install()
+    velero.back_up("newer", {}, days=1, phase="Failed", failureReason="the bucket is full")
+    velero.back_up("older", {}, days=2)
+    velero.back_up("running", {}, days=0, phase="InProgress")
+    velero.create("Schedule", "typo", phase="FailedValidation", validationErrors=["expected 5 fields"])
+    velero.create("BackupStorageLocation", "default", phase="Unavailable", message="access denied")
+    secret = {"metadata": {"name": "velero-repo-credentials"}, "stringData": {"repository-password": "static-passw0rd"}}
+    status.create("/api/v1/namespaces/default/secrets", secret)
+    assert status("volume_backups") == [
+        "warning: the repository password of Velero is its public default, so whoever reads the bucket can read the volumes",
+        "warning: Velero's storage location default is unavailable: access denied",
+        "warning: Velero's backup newer has failed: the bucket is full",
+        "warning: Velero's schedule typo is invalid: expected 5 fields",
+    ]
+    assert "access denied" in status.outputs[0]

@@ -114,3 +114,23 @@ tests:
             exp_annotations:
               summary: "The last drill has failed. Last passed drill: 1970-01-01 04:01:00 +0000 UTC."
               runbook_url: docs/alerts.md#drillfailed
+
+  - name: backups of Velero fail in each way, and two API servers pass its metrics on
+    interval: 5m
+    input_series:
+      - {series: 'velero_backup_failure_total{schedule="a", instance="m1"}', values: 0x11 1x160}
+      - {series: 'velero_backup_failure_total{schedule="a", instance="m2"}', values: 0x11 1x160}
+      - {series: 'velero_backup_partial_failure_total{schedule="b", instance="m1"}', values: 3x11 4x160}
+      - {series: 'velero_backup_validation_failure_total{schedule="c", instance="m1"}', values: 0x11 1x160}
+      # Velero restarts.
+      - {series: 'velero_backup_failure_total{schedule="d", instance="m1"}', values: 2x11 0x160}
+      - {series: 'velero_backup_failure_total{schedule="", instance="m1"}', values: 0x11 1x160}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="VolumeBackupFailed"}', eval_time: 50m, exp_samples: []}
+      - expr: count by (schedule) (ALERTS{alertname="VolumeBackupFailed", alertstate="firing"})
+        eval_time: 12h
+        exp_samples:
+          - {labels: '{schedule="a"}', value: 1}
+          - {labels: '{schedule="b"}', value: 1}
+          - {labels: '{schedule="c"}', value: 1}
+      - {expr: 'ALERTS{alertname="VolumeBackupFailed"}', eval_time: 14h, exp_samples: []}

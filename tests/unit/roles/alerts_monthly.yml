@@ -18,3 +18,23 @@ tests:
               summary: "No drill has passed for 30 days. Last passed drill: 1970-01-01 00:01:00 +0000 UTC."
               runbook_url: docs/alerts.md#drillold
       - {alertname: DrillOld, eval_time: 31d12h, exp_alerts: []}
+
+  - name: of three schedules of Velero, one works, one has stopped, and one has never succeeded
+    interval: 6h
+    input_series:
+      - {series: 'velero_backup_attempt_total{schedule="works"}', values: 0+1x32}
+      - {series: 'velero_backup_last_successful_timestamp{schedule="works"}', values: 0+21600x32}
+      - {series: 'velero_backup_attempt_total{schedule="stopped"}', values: 1x32}
+      - {series: 'velero_backup_last_successful_timestamp{schedule="stopped"}', values: 60x32}
+      - {series: 'velero_backup_attempt_total{schedule="never"}', values: 0x32}
+      - {series: 'velero_backup_attempt_total{schedule=""}', values: 0x32}
+    promql_expr_test:
+      - expr: &old count by (schedule) (ALERTS{alertname="VolumeBackupOld", alertstate="firing"})
+        eval_time: 18h
+        exp_samples: []
+      - expr: *old
+        eval_time: 7d
+        exp_samples: [{labels: '{schedule="never"}', value: 1}]
+      - expr: *old
+        eval_time: 7d6h
+        exp_samples: [{labels: '{schedule="never"}', value: 1}, {labels: '{schedule="stopped"}', value: 1}]

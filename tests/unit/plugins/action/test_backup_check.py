@@ -88,4 +88,6 @@ def test_backup_says_that_it_lacks_the_data_of_volumes(tmp_path, number, said):
     action = SimpleNamespace(_task=SimpleNamespace(check_mode=False), _display=SimpleNamespace(display=lines.append))
     arguments = {"snapshot": str(snapshot), "passphrase": "", "archive": None}
     backup_check.ActionModule.work(action, arguments, {"cluster_topology": {"directory": str(tmp_path)}})
-    assert lines == [f"The backup does not contain the data of {one} Back that up separately." for one in said]
+    assert lines == [
+        f"The backup does not contain the data of {one} Back that up separately: see docs/volumes.md." for one in said
+    ]

@@ -21,6 +21,7 @@ def topology(*, metrics: bool = True, balanced: bool = True) -> dict[str, Any]:
         for number, name in enumerate(kinds, 1)
     }
     return {
+        "addons": ["velero"],
         "api": {"port": 8443, "balanced": balanced},
         "hosts": {**hosts, "spare": {"address": "", "kinds": []}},
         "in_use": [*hosts],
@@ -64,6 +65,13 @@ def test_targets_of_each_component() -> None:
 )
 def test_components_without_metrics_have_no_targets(settings: dict[str, bool], expected: set[str]) -> None:
     assert {*targets(**settings)} == expected
+
+
+def test_velero_is_read_through_the_api_servers_once_an_addon_allows_it() -> None:
+    jobs = {job.name: job for job in _scraping.list_jobs({**topology(), "addons": ["velero", "velero-metrics"]})}
+    assert jobs["velero"].targets == jobs["kube-apiserver"].targets
+    assert jobs["velero"].path.endswith("/proxy/metrics")
+    assert "velero" not in targets()
 
 
 def test_only_controllers_have_another_name_in_their_certificate() -> None:

@@ -1,0 +1,208 @@
+"""A database goes from w2 to w1, then to m1, and then to a new cluster. The tests build on each other."""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import json
+import re
+import shutil
+import tarfile
+
+import yaml
+
+from tests.cluster.database import PASSWORD
+from tests.cluster.lab_command import run_lab_command
+from tests.cluster.notebook import Notebook
+from tests.cluster.playbook import assert_unchanged
+from tests.cluster.secrets import TEST_SECRET
+from tests.cluster.servers import run_prometheus
+from tests.cluster.wait import wait_until
+from tests.manual.reader import blocks
+
+HOOK = "pre.hook.backup.velero.io/command"
+CLAIM = "shop/data-database-0"
+ON_W1 = ("--all-namespaces", "--field-selector=spec.nodeName=w1", "--output=name")
+
+
+def run(reader, playbook, options=""):
+    return reader.type(f"ansible-playbook -i inventory/hosts.yml quorate.kubernetes.{playbook} {options}")
+
+
+def list_findings(reader):
+    """Run status, and return what it says about the backups of volumes."""
+    run(reader, "status", "-e status_wait=120")
+    report = json.loads((reader.directory / "inventory/status/status.json").read_text(encoding="utf-8"))
+    assert report["unchecked"] == []
+    return [finding["what"] for finding in report["findings"] if finding["check"] == "volume_backups"]
+
+
+def back_up(reader, *, phase="Completed"):
+    """Return the name of the new backup."""
+    output = reader.follow("velero-backup").output
+    assert f"with status: {phase}." in output
+    return re.search(r"velero-daily-\d+", output)[0]
+
+
+def back_up_during_writes(reader, database):
+    """Return the name of the backup, and the range for the number of its rows."""
+    before = database.find_last_acknowledged()
+    name = back_up(reader)
+    after = database.find_last_acknowledged()
+    assert after > before
+    return name, range(before, after)
+
+
+def list_backups_of_database(reader):
+    rows = [line.split() for line in reader.follow("velero-list").output.splitlines()]
+    return [row[0] for row in rows if row[1:4] == ["shop", "database-0", "data"] and row[-1] == "Completed"]
+
+
+def restore_volume(reader, backup):
+    output = dataclasses.replace(reader, real={"velero-daily-20270101020000": backup}).follow("velero-restore").output
+    assert "with status: Completed." in output
+
+
+def move_volume(reader, real):
+    """The steps share their variables, so they run in one shell."""
+    mover = dataclasses.replace(reader, real=real)
+    mover.type("".join(mover.text(block) for block in blocks("volume-move")))
+
+
+def remove_worker(reader, name, options=""):
+    run(reader, "remove", f"-e remove_hosts={name} {options}")
+    groups = yaml.safe_load((reader.directory / "inventory/hosts.yml").read_text(encoding="utf-8"))
+    del groups["workers"]["hosts"][name]
+    reader.write("inventory/hosts.yml", yaml.safe_dump(groups))
+
+
+def find_node(kubectl):
+    return kubectl("get", "pod/database-0", "--namespace=shop", "--output=jsonpath={.spec.nodeName}")
+
+
+def test_status_and_an_alert_report_a_failed_backup(reader, kubectl, tmp_path):
+    pod = ("pod/database-0", "--namespace=shop")
+    hook = json.loads(kubectl("get", *pod, "--output=json"))["metadata"]["annotations"][HOOK]
+    run(reader, "monitoring")
+    shutil.copytree(reader.directory / "inventory/monitoring", tmp_path / "monitoring")
+
+    with run_prometheus(blocks("prometheus")[0].text, directory=tmp_path) as prometheus:
+        wait_until("a schedule without a good backup", lambda: prometheus.query(alert("VolumeBackupOld")), within=120)
+        kubectl("annotate", "--overwrite", *pod, f"{HOOK}=false")
+        name = back_up(reader, phase="PartiallyFailed")
+        kubectl("annotate", "--overwrite", *pod, f"{HOOK}={hook}")
+        assert list_findings(reader) == [
+            f"Velero's backup {name} has failed: PartiallyFailed",
+            f"Velero has no backup of the claim {CLAIM}",
+        ]
+        wait_until("the alert of the failure", lambda: prometheus.query(alert("VolumeBackupFailed")), within=120)
+        back_up(reader)
+        wait_until("the end of the first alert", lambda: not prometheus.query(alert("VolumeBackupOld")), within=120)
+
+
+def alert(name):
+    return f'ALERTS{{alertname="{name}", schedule="velero-daily"}}'
+
+
+def test_bucket_has_no_secret(reader, tmp_path):
+    reader.type(f"velero backup download {list_backups_of_database(reader)[-1]} --output={tmp_path}/objects.tar.gz")
+    with tarfile.open(tmp_path / "objects.tar.gz") as archive:
+        objects = b"".join(archive.extractfile(member).read() for member in archive if member.isfile())
+    assert b"data-database-0" in objects
+    for secret in (PASSWORD.encode(), TEST_SECRET.encode()):
+        assert secret not in objects
+        assert base64.b64encode(secret) not in objects
+
+
+def test_database_moves_off_a_worker_without_losing_a_row(reader, database, kubectl, login):
+    assert find_node(kubectl) == "w2"
+    database.create_table()
+    with database.writing():
+        move_volume(reader, {"ssh root@192.0.2.22": login["w2"], "ssh root@192.0.2.21": login["w1"]})
+    remove_worker(reader, "w2")
+
+    assert find_node(kubectl) == "w1"
+    assert database.count_rows() >= database.find_last_acknowledged()
+    assert not database.has_started_from_base_backup()
+
+
+def test_database_returns_on_another_node_after_its_own_is_lost(reader, database, api, kubectl, login):
+    with database.writing():
+        backup, rows = back_up_during_writes(reader, database)
+        prepare_old_disk(reader, Notebook(api, kubectl), login)
+        run_lab_command("kill", "w1")
+    remove_worker(reader, "w1", "-e remove_abandon_volumes=true")
+    wait_until("the end of the pods of w1", lambda: not kubectl("get", "pods", *ON_W1), within=180, every=2)
+    reader.type("kubectl rollout status deployment/velero --namespace=velero --timeout=5m")
+    # The schedule goes on. Its backup lacks the volume, and the hook fails without a running pod.
+    back_up(reader, phase="PartiallyFailed")
+    assert list_backups_of_database(reader)[-1] == backup
+
+    restore_volume(reader, backup)
+
+    assert find_node(kubectl) == "m1"
+    assert database.count_rows() in rows
+    assert database.has_started_from_base_backup()
+
+
+def prepare_old_disk(reader, notebook, login):
+    """Start an application on w1 that has no backup. A copy of its volume on m1 stands for the disk of w1."""
+    notebook.kubectl("cordon", "m1")
+    notebook.deploy()
+    notebook.write("only-on-the-disk")
+    notebook.kubectl("uncordon", "m1")
+    pack, unpack = "tar -c /var/lib/local-path/*notebook*", "mkdir -p /mnt/old && tar -x -C /mnt/old"
+    reader.type(f"{login['w1']} '{pack}' | {login['m1']} '{unpack}'")
+
+
+def test_volume_returns_from_the_disk_of_a_lost_host(reader, api, kubectl, login):
+    real = {
+        "database": "notebook",
+        "shop": "default",
+        'ssh root@192.0.2.22 "tar --create --sparse --numeric-owner --directory=/': (
+            f'{login["m1"]} "tar --create --sparse --numeric-owner --directory=/mnt/old'
+        ),
+        "ssh root@192.0.2.21": login["m1"],
+        "w2": "w1",
+        "w1": "m1",
+    }
+    move_volume(reader, real)
+    assert Notebook(api, kubectl).read() == ["only-on-the-disk"]
+    reader.type("kubectl delete statefulset/notebook pvc/data-notebook-0")
+
+
+def test_database_returns_after_all_hosts_and_the_control_node_are_lost(
+    reader, inventory, database, kubectl, login, import_images
+):
+    # Velero's backup is the newer one, so the restored cluster has to find it in the bucket.
+    run(reader, "backup")
+    with database.writing():
+        backup, rows = back_up_during_writes(reader, database)
+        run_lab_command("replace", "m1")
+    sources = {name: (inventory / name).read_text(encoding="utf-8") for name in ("hosts.yml", "group_vars/all.yml")}
+    shutil.rmtree(inventory)
+    for name, text in sources.items():
+        reader.write(f"inventory/{name}", text)
+
+    run(reader, "restore", "-e restore_snapshot=latest -e restore_confirmed=kubernetes")
+    import_images("m1")
+    wait_until("the backup in the new cluster", lambda: backup in list_backups_of_database(reader), within=300, every=5)
+    assert "FailedMount" in kubectl("get", "events", "--namespace=shop")
+    assert reader.type(f"{login['m1']} 'ls /var/lib/local-path 2>/dev/null || true'").output == ""
+    restore_volume(reader, backup)
+
+    assert database.count_rows() in rows
+    run(reader, "site")
+    assert database.count_rows() in rows
+    assert list_findings(reader) == [f"Velero has no backup of the claim {CLAIM}"]
+
+
+def test_backups_go_on_with_a_new_password(reader):
+    entry = reader.variables()["addons_extra"]["velero"]
+    entry["values"]["configuration"]["backupStorageLocation"][0]["prefix"] = "second"
+    reader.set(addons_extra={"velero": entry}, vault_velero_password=f"{TEST_SECRET}-2")
+    run(reader, "site")
+    reader.follow("velero-password")
+    back_up(reader)
+    assert list_findings(reader) == []
+    assert_unchanged(run(reader, "site"))

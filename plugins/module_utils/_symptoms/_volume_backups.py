@@ -1,0 +1,170 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: finds out when Velero has last saved each volume, and why its backups fail."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Iterable, Iterator, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+    LAST_BACKUP,
+    KubernetesObject,
+    Symptom,
+    attach_object,
+    format_name,
+    get_creation_time,
+    get_field,
+    is_terminating,
+    parse_timestamp,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import CLAIMS, Listing, ProbeContext
+
+CLAIM_LABEL = "velero.io/pvc-uid"
+BACKUP_LABEL = "velero.io/backup-uid"
+SCHEDULE_LABEL = "velero.io/schedule-name"
+EXCLUDE_LABEL = "velero.io/exclude-from-backup"
+
+VELERO = "/apis/velero.io/v1"
+SCHEDULES = Listing(VELERO, "schedules")
+LOCATIONS = Listing(VELERO, "backupstoragelocations")
+BACKUPS = Listing(VELERO, "backups")
+COPIES = Listing(VELERO, "podvolumebackups", labels=CLAIM_LABEL)
+SECRETS = Listing("/api/v1", "secrets")
+
+RESTORABLE_PHASES = ("Completed", "PartiallyFailed")
+FAILED_PHASES = ("PartiallyFailed", "Failed", "FailedValidation")
+
+PASSWORD_SECRET = "velero-repo-credentials"
+PUBLIC_PASSWORD = base64.b64encode(b"static-passw0rd").decode()
+"""It is in the source of Velero, which uses it if the Secret is missing."""
+
+
+def probe_volume_backups(context: ProbeContext) -> Iterator[Symptom]:
+    """Find what is wrong with Velero. Also yield a symptom with the cause LAST_BACKUP for each claim."""
+    claims = [claim for claim in context.list_objects(CLAIMS) if _needs_backup(claim)]
+    schedules = _list_schedules(context)
+    if not schedules:
+        yield from (Symptom(format_name(claim), LAST_BACKUP) for claim in claims)
+        return
+
+    for namespace in sorted({schedule["metadata"]["namespace"] for schedule in schedules}):
+        yield from _check_password(context, namespace)
+    yield from _check_locations(context.list_objects(LOCATIONS))
+    backups = context.list_objects(BACKUPS)
+    for schedule in schedules:
+        yield from _check_schedule(schedule, backups)
+
+    times = _find_backup_times(backups, context.list_objects(COPIES))
+    if context.limits:
+        # The newest copy of a volume may be in the part of a list that was not read.
+        return
+    has_snapshots = any(_has_snapshots(backup) for backup in backups)
+    for claim in claims:
+        saved_at = times.get(claim["metadata"]["uid"], 0.0)
+        if has_snapshots and not saved_at:
+            context.limits.append("those that may be in snapshots")
+            continue
+        symptom = Symptom(format_name(claim), LAST_BACKUP, since=saved_at)
+        yield attach_object(symptom, "schedule.velero.io", _choose_schedule(schedules, claim))
+
+
+def _needs_backup(claim: KubernetesObject) -> bool:
+    is_bound = get_field(claim, "status", "phase") == "Bound"
+    is_ephemeral = any(owner["kind"] == "Pod" for owner in claim["metadata"].get("ownerReferences") or [])
+    is_excluded = _get_label(claim, EXCLUDE_LABEL) == "true"
+    return is_bound and not (is_ephemeral or is_excluded or is_terminating(claim))
+
+
+def _list_schedules(context: ProbeContext) -> list[KubernetesObject]:
+    try:
+        return context.list_objects(SCHEDULES)
+    except _client.KubernetesError as error:
+        if error.status == 404:
+            return []
+        raise
+
+
+def _choose_schedule(schedules: Sequence[KubernetesObject], claim: KubernetesObject) -> KubernetesObject:
+    """Return the schedule that most likely saves a claim."""
+    for schedule in schedules:
+        namespaces = get_field(schedule, "spec", "template", "includedNamespaces") or ["*"]
+        if "*" in namespaces or claim["metadata"]["namespace"] in namespaces:
+            return schedule
+    return schedules[0]
+
+
+def _check_password(context: ProbeContext, namespace: str) -> Iterator[Symptom]:
+    secret = context.get(SECRETS, name=PASSWORD_SECRET, namespace=namespace)
+    if secret and get_field(secret, "data", "repository-password") == PUBLIC_PASSWORD:
+        cause = "is its public default, so whoever reads the bucket can read the volumes"
+        yield attach_object(Symptom("the repository password of Velero", cause), "secret", secret)
+
+
+def _check_locations(locations: Iterable[KubernetesObject]) -> Iterator[Symptom]:
+    for location in locations:
+        if get_field(location, "status", "phase") == "Unavailable":
+            subject = f"Velero's storage location {location['metadata']['name']}"
+            symptom = Symptom(subject, f"is unavailable: {get_field(location, 'status', 'message')}")
+            yield attach_object(symptom, "backupstoragelocation.velero.io", location)
+
+
+def _check_schedule(schedule: KubernetesObject, backups: Iterable[KubernetesObject]) -> Iterator[Symptom]:
+    name, namespace = schedule["metadata"]["name"], schedule["metadata"]["namespace"]
+    if get_field(schedule, "status", "phase") == "FailedValidation":
+        symptom = Symptom(f"Velero's schedule {name}", f"is invalid: {_describe_failure(schedule)}")
+        yield attach_object(symptom, "schedule.velero.io", schedule)
+
+    ended = [
+        backup
+        for backup in backups
+        if (backup["metadata"]["namespace"], _get_label(backup, SCHEDULE_LABEL)) == (namespace, name)
+        and get_field(backup, "status", "phase") in ("Completed", *FAILED_PHASES)
+    ]
+    last = max(ended, key=_get_start_time, default=None)
+    if last and last["status"]["phase"] in FAILED_PHASES:
+        subject = f"Velero's backup {last['metadata']['name']}"
+        symptom = Symptom(subject, f"has failed: {_describe_failure(last)}", since=_get_start_time(last))
+        yield attach_object(symptom, "backup.velero.io", last)
+
+
+def _describe_failure(obj: KubernetesObject) -> str:
+    status = obj["status"]
+    return str(status.get("failureReason") or "; ".join(status.get("validationErrors") or []) or status["phase"])
+
+
+def _find_backup_times(backups: Iterable[KubernetesObject], copies: Iterable[KubernetesObject]) -> dict[str, float]:
+    """Return when the files of each claim were last saved, by its UID. A new claim with an old name has no backup.
+
+    The phase of a backup says nothing about a volume: Velero skips those without a running pod, and reports Completed.
+    """
+    usable = {backup["metadata"]["uid"] for backup in backups if _is_usable(backup)}
+    times: dict[str, float] = {}
+    for copy in copies:
+        if get_field(copy, "status", "phase") == "Completed" and _get_label(copy, BACKUP_LABEL) in usable:
+            claim = _get_label(copy, CLAIM_LABEL)
+            times[claim] = max(times.get(claim, 0.0), _get_start_time(copy))
+    return times
+
+
+def _is_usable(backup: KubernetesObject) -> bool:
+    """Velero copies a volume also after its hook has failed, so the dump of a database may be missing in it."""
+    has_failed_hook = get_field(backup, "status", "hookStatus", "hooksFailed")
+    return get_field(backup, "status", "phase") in RESTORABLE_PHASES and not has_failed_hook
+
+
+def _has_snapshots(backup: KubernetesObject) -> bool:
+    """Whether a storage driver has taken part. Only the bucket says for which volumes."""
+    counts = ("volumeSnapshotsCompleted", "csiVolumeSnapshotsCompleted", "backupItemOperationsCompleted")
+    return any(get_field(backup, "status", count) for count in counts)
+
+
+def _get_start_time(obj: KubernetesObject) -> float:
+    """A new cluster creates the objects of old backups again, so their creation time is only the last resort."""
+    return parse_timestamp(get_field(obj, "status", "startTimestamp")) or get_creation_time(obj)
+
+
+def _get_label(obj: KubernetesObject, name: str) -> str:
+    return str(get_field(obj, "metadata", "labels", name) or "")
