@@ -54,6 +54,7 @@ def test_no_query_fails_while_the_port_changes(api, kubectl, addresses, inventor
             assert_ok(run_playbook("site", "--limit=masters", inventory=inventory))
             wait_until(f"only pods on port {built}", lambda: dns_ports(api) == {built}, within=120)
             kubectl("delete", "configmap", "--namespace=kube-system", "--ignore-not-found", f"coredns-{other}")
-    report(f"DNS queries while the port changed: { {kind: one['queries'] for kind, one in result.items()} }")
+    counts = {kind: stream["queries"] for kind, stream in result.items()}
+    report(f"DNS queries while the port changed: {counts}")
     assert {kind: one["failures"] for kind, one in result.items()} == {"udp": [], "tcp": [], "open_socket": []}
     assert min(one["queries"] for one in result.values()) > 50

@@ -8,19 +8,23 @@ A variable would cost memory for each host, and -v would print it.
 
 from __future__ import annotations
 
+import base64
+import contextlib
 import hashlib
 import json
+import secrets
 import shutil
 from collections.abc import Iterable, Mapping
 from typing import Any
-
-from cryptography.fernet import Fernet, InvalidToken
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
-_CIPHER = Fernet(Fernet.generate_key())
+with contextlib.suppress(ImportError):  # _x509.py reports it.
+    from cryptography.fernet import Fernet, InvalidToken
+
+_KEY = base64.urlsafe_b64encode(secrets.token_bytes(32))
 """Definitions hold secrets, and a killed run leaves its directory behind. So their key is only in memory.
 
 The processes of the tasks inherit it from that of Ansible. One that did not would evaluate the definition again.
@@ -34,7 +38,7 @@ def save(part: str, arguments: Mapping[str, Any], *, variables: Mapping[str, Any
     """Store a part of the definition of a host. C(inputs) are the names of the variables that it may have read."""
     names = sorted(set(inputs).difference(NOT_COMPARED))
     entry = {"arguments": arguments, "inputs": names, "digest": _hash_inputs(names, variables)}
-    token = _CIPHER.encrypt(json.dumps(entry).encode())
+    token = Fernet(_KEY).encrypt(json.dumps(entry).encode())
     _run_folder.write(f"{_get_directory(variables)}/{part}", token.decode())
 
 
@@ -44,7 +48,7 @@ def load(part: str, variables: Mapping[str, Any]) -> dict[str, Any] | None:
     if token is None:
         return None
     try:
-        entry = json.loads(_CIPHER.decrypt(token))
+        entry = json.loads(Fernet(_KEY).decrypt(token))
     except InvalidToken:
         return None
     if entry["digest"] != _hash_inputs(entry["inputs"], variables):
