@@ -45,5 +45,5 @@ def test_definition_can_be_forgotten():
 
 
 def test_process_without_the_key_gets_nothing(monkeypatch):
-    monkeypatch.setattr(_definition_store, "_CIPHER", Fernet(Fernet.generate_key()))
+    monkeypatch.setattr(_definition_store, "_KEY", Fernet.generate_key())
     assert _definition_store.load("node", VARIABLES) is None
