@@ -43,6 +43,11 @@ lock_out:
   tier: long
   untimed: true
 
+clusters:
+  tier: long
+  binaries: [addons]
+  untimed: true
+
 external:
   tier: long
   setup: [upgrade]

@@ -3,7 +3,7 @@
 # ansible-playbook -i INVENTORY quorate.kubernetes.restore -e restore_from=members
 # It reports what would be lost, and asks for confirmation. etcd is restored on the members that the inventory names, which may be new hosts.
 # If etcd still has its quorum, repair the cluster with remove and site instead. That loses nothing.
-# Usual variables: restore_from, restore_snapshot, restore_confirmed, restore_older_keys, restore_lost_keys, restore_skip_damaged
+# Usual variables: restore_from, restore_snapshot, restore_confirmed, restore_older_keys, restore_lost_keys, restore_skip_damaged, restore_copy_of
 # Manual: docs/recover.md
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
@@ -174,7 +174,7 @@
         name: quorate.kubernetes.masters
         tasks_from: start_api_server
 
-- name: Stop the nodes that have new addresses
+- name: Stop the nodes that have new addresses or subnets
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
@@ -270,4 +270,7 @@
   import_playbook: stages/unlock.yml
   vars:
     __unlock_done: ["etcd is restored, and the API serves the restored data."]
-    __unlock_next: ["run the playbook smoke_test to test the cluster with pods, and then the playbook backup."]
+    __unlock_next:
+      - >-
+        {{ 'review the held workloads, and start them with: kubectl delete validatingadmissionpolicybinding quorate-copy-hold'
+        if restore_copy_of | default('') else 'run the playbook smoke_test to test the cluster with pods, and then the playbook backup.' }}

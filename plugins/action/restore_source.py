@@ -20,6 +20,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
     _snapshot_files,
     _snapshot_origin,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import _copy_fitting, _source
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _folder_owners
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _uploads
 
 # Files of the run. Ansible deletes them at its end.
@@ -33,6 +35,11 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         **_fitting.ARGUMENT_SPEC,
         "confirmed": {"type": "bool", "default": False},
+        "copy_addresses": {"type": "list", "elements": "str", "default": []},
+        "copy_of": {"type": "str", "default": ""},
+        "copy_passphrase": {"type": "str", "default": "", "no_log": True},
+        "copy_pki_passphrase": {"type": "str", "default": "", "no_log": True},
+        "copy_starts": {"type": "list", "elements": "str", "default": []},
         "lost_keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
         "older_keys": {"type": "bool", "default": False, "no_log": False},
         "skip_damaged": {"type": "bool", "default": False},
@@ -42,21 +49,29 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         backups = _backups.BackupLocations.from_task(arguments, task_vars)
+        overrides = _fitting.Overrides(
+            lost_keys=arguments["lost_keys"], older_keys=arguments["older_keys"], skip_damaged=arguments["skip_damaged"]
+        )
         topology = _cluster_topology.get_topology(task_vars)
-        will_restore = arguments["state"] == "prepared" or arguments["confirmed"]
-        upload = backups.find_upload(arguments["snapshot"])
+        name = arguments["snapshot"]
+        will_restore = arguments["state"] == "prepared"
+        fitter: _fitting.SnapshotFitter
+        if arguments["copy_of"]:
+            source, name = _find_original(arguments["copy_of"], name, directory=topology["directory"])
+            fitter = _copy_fitting.CopyFitter(backups, arguments, topology, self._display, overrides, source=source)
+        else:
+            fitter = _fitting.SnapshotFitter(backups, arguments, topology, self._display, overrides)
+            # A copy may get its keys only later in the run.
+            will_restore = will_restore or arguments["confirmed"]
+        upload = backups.find_upload(name)
         origin = _describe_upload(upload, topology["remote"]) if upload else ""
         # A member can upload another file at any time, so a confirmation counts only for the one that it names.
-        if upload and will_restore and arguments["snapshot"] == _backups.LATEST:
+        if upload and will_restore and name == _backups.LATEST:
             raise _base.Refused(
                 f"Nothing was changed, because the latest snapshot has to be named. {origin} "
                 f"To restore the upload, add -e restore_snapshot={upload}"
             )
-        path, facts = _find_valid_snapshot(backups, arguments["snapshot"])
-        overrides = _fitting.Overrides(
-            lost_keys=arguments["lost_keys"], older_keys=arguments["older_keys"], skip_damaged=arguments["skip_damaged"]
-        )
-        fitter = _fitting.SnapshotFitter(backups, arguments, topology, self._display, overrides)
+        path, facts = _find_valid_snapshot(backups, name)
         try:
             path_to_restore, notes = _fit_once(
                 fitter, path, sha256=facts["sha256"], writes_copy=will_restore and not self._task.check_mode
@@ -68,7 +83,12 @@ class ActionModule(_base.LocalAction):
 
         if upload:
             notes.insert(0, origin)
-        if arguments["snapshot"] == _backups.LATEST:
+        if not arguments["copy_of"] and (owner := _folder_owners.find_other_owner(str(path.parent), task_vars)):
+            notes.append(
+                f"This snapshot was saved by {owner}. If that is ANOTHER CLUSTER, this one would run its workloads "
+                f"with its volumes and addresses. For a copy, add -e restore_copy_of={path.parent}"
+            )
+        if name == _backups.LATEST:
             newest = backups.find_newest_local_snapshot()
             if newest and newest.name > path.name:
                 notes.append(f"The control node has a newer snapshot than the backup storage: {newest}")
@@ -103,6 +123,15 @@ def _fit_once(fitter: _fitting.SnapshotFitter, path: Path, *, sha256: str, write
     fitted = fitter.fit(path, copy=_run_folder.path(COPY_FILE) if writes_copy else None)
     _run_folder.write(RESULT_FILE, {"inputs": inputs, "path": str(fitted.path), "notes": fitted.notes})
     return str(fitted.path), fitted.notes
+
+
+def _find_original(backups: str, snapshot: str, *, directory: str) -> tuple[_source.Source, str]:
+    """Return the cluster that is copied, and the path of its snapshot."""
+    try:
+        source = _source.read_source(backups, relative_to=directory)
+        return source, str(source.find_latest_snapshot()) if snapshot == _backups.LATEST else snapshot
+    except _snapshot.SnapshotError as error:
+        raise _base.Refused(f"Nothing was changed. {error}") from None
 
 
 def _find_valid_snapshot(backups: _backups.BackupLocations, name: str) -> tuple[Path, _snapshot_files.SnapshotFacts]:

@@ -194,6 +194,19 @@ def _list_other_passphrases(parsed: _reader.ParsedInventory, arguments: Mapping[
     return _ca_check.list_passphrases(parsed.settings) if playbook.changes_passphrases else []
 
 
+def _check_copy(parsed: _reader.ParsedInventory, arguments: Mapping[str, Any], *, directory: str) -> list[Problem]:
+    """Check the inventory of a copy. This comes before its backup storage is read, which may be the original's."""
+    inventory = parsed.inventory
+    if parsed.problems or not inventory.masters or not _model.Playbook(**arguments["playbook"]).replaces_etcd:
+        return []
+    if not inventory.get_variable(inventory.masters[0], "restore_copy_of", ""):
+        return []
+    # Other runs should not pay for loading this code.
+    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import _checks
+
+    return _checks.find_problems(inventory, directory=directory)
+
+
 def _fetch_from_backup_storage(
     parsed: _reader.ParsedInventory, arguments: Mapping[str, Any], *, directory: str
 ) -> tuple[Remote, list[str], list[Problem]]:
@@ -238,6 +251,7 @@ class ActionModule(_base.LocalAction):
             or state_problems
             or _state_directory.check_ambiguous_paths(parsed.settings)
             or _group_checks.check_single_cluster(parsed.inventory)
+            or _check_copy(parsed, arguments, directory=state_directory)
         )
         if problems:
             return refuse(problems)

@@ -50,6 +50,34 @@ options:
       - The flags that the user gives the controller manager. If they change who assigns the subnets of Nodes, these are not checked.
     type: dict
     default: {}
+  copy_addresses:
+    description:
+      - With O(copy_of), the addresses that this cluster gives to Services. The original must not use them.
+    type: list
+    elements: str
+    default: []
+  copy_of:
+    description:
+      - Directory with the backups of another cluster, which may be relative to the cluster directory. V(latest) is then its newest snapshot.
+      - The file to restore lacks the credentials, Nodes, volumes and addresses of that cluster, and has a policy that holds the workloads.
+    type: str
+    default: ""
+  copy_passphrase:
+    description:
+      - Opens the archives in O(copy_of).
+    type: str
+    default: ""
+  copy_pki_passphrase:
+    description:
+      - Decrypts the keys in these archives. If it is empty, O(copy_passphrase) is tried.
+    type: str
+    default: ""
+  copy_starts:
+    description:
+      - The policy lets the pods start whose C(NAMESPACE/NAME) begins with one of these texts.
+    type: list
+    elements: str
+    default: []
   encrypted_resources:
     description:
       - The resources that the API servers encrypt.

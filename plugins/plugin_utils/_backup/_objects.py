@@ -134,9 +134,20 @@ def remove_data_entry(stored: bytes, name: str) -> bytes:
             if entry_name == name.encode():
                 continue
         kept_fields.append((number, value))
+    return replace_message(stored, _protobuf.encode_message(kept_fields))
 
+
+def read_message(stored: bytes) -> bytes:
+    """Return the object in the envelope. Raise ProtobufError if the value is damaged, or has another form."""
+    if not stored.startswith(PREFIX):
+        raise _protobuf.ProtobufError("it has another form")
+    return _protobuf.read_field(stored.removeprefix(PREFIX), _OBJECT_FIELD)
+
+
+def replace_message(stored: bytes, message: bytes) -> bytes:
+    """Return the envelope with another object."""
     envelope = dict(_protobuf.parse_fields(stored.removeprefix(PREFIX)))
-    envelope[_OBJECT_FIELD] = _protobuf.encode_message(kept_fields)
+    envelope[_OBJECT_FIELD] = message
     return PREFIX + _protobuf.encode_message(envelope.items())
 
 

@@ -123,11 +123,38 @@ def _rank_sample(value: StoredValue) -> tuple[bool, int]:
     return value.resource != "secrets", len(value.content)
 
 
-def copy(source: Path, target: Path, *, change: Change, progress: OnProgress = None) -> None:
-    """Copy a snapshot with changed values, and without its former revisions."""
+def copy(
+    source: Path,
+    target: Path,
+    *,
+    change: Change,
+    progress: OnProgress = None,
+    add: Callable[[], Mapping[str, bytes]] = dict,
+) -> None:
+    """Copy a snapshot with changed values, and without its former revisions.
+
+    C(add) is called after the last change. It returns further contents by their paths, which replace existing ones.
+    """
     with open_database(source) as database:
         records = _read_records(database, _find_live_revisions(database), progress)
-        _write_copy(database, target, _change_records(records, change))
+        _write_copy(database, target, itertools.chain(_change_records(records, change), _add_records(database, add)))
+
+
+def _add_records(database: _bolt.Database, add: Callable[[], Mapping[str, bytes]]) -> Iterator[_bolt.Item]:
+    values = add()
+    if not values:
+        return
+    last = max((revision for revision, _record in database.read_items(RECORDS_BUCKET)), default=b"")
+    for revision, (path, content) in enumerate(values.items(), start=int.from_bytes(last[:8], "big") + 1):
+        # The fields between are the revisions of its creation and its last change, and the number of its writes.
+        fields: list[_protobuf.Field] = [
+            (PATH_FIELD, path.encode()),
+            (2, revision),
+            (3, revision),
+            (4, 1),
+            (CONTENT_FIELD, content),
+        ]
+        yield revision.to_bytes(8, "big") + b"_" + bytes(8), _protobuf.encode_message(fields)
 
 
 def copy_if_changed(source: Path, target: Path, *, change: Change, progress: OnProgress = None) -> bool:

@@ -36,6 +36,7 @@ class Addon:
         product: the name of its software, for messages about its ports.
         images: each variable that names one of its images, with the package in the component table.
             An image without a package is added to bundles under its tag, which its template then has to use.
+        pods: how the NAMESPACE/NAME of its pods begins. A copy of a cluster starts only these.
         host_ports: the ports that it may take on nodes.
         host_paths: the fixed paths of nodes that its pods mount.
         directories: the variables that name its data directories on nodes.
@@ -59,6 +60,7 @@ class Addon:
     kind: str = ""
     product: str = ""
     images: Mapping[str, str | None] = dataclasses.field(default_factory=dict)
+    pods: tuple[str, ...] = ()
     host_ports: tuple[int, ...] = ()
     host_paths: tuple[str, ...] = ()
     directories: tuple[str, ...] = ()
@@ -88,6 +90,7 @@ _ADDONS = (
         "coredns",
         switch="addons_coredns",
         template="addons_coredns_template",
+        pods=("kube-system/coredns-",),
         images={"addons_coredns_image": "coredns"},
         # Users turn it off to manage the running CoreDNS by other means.
         is_recorded=False,
@@ -96,6 +99,7 @@ _ADDONS = (
         "metrics-server",
         switch="addons_metrics_server",
         template="addons_metrics_server_template",
+        pods=("kube-system/metrics-server-",),
         images={"addons_metrics_server_image": "metrics_server"},
         host_paths=("/etc/kubernetes/metrics-server",),
         predates_records=True,
@@ -104,6 +108,7 @@ _ADDONS = (
         "headlamp",
         switch="addons_headlamp",
         template="addons_headlamp_template",
+        pods=("kube-system/headlamp-",),
         images={"addons_headlamp_image": None},
         predates_records=True,
     ),
@@ -111,6 +116,11 @@ _ADDONS = (
         "storage",
         switch="addons_storage",
         template="addons_storage_template",
+        pods=(
+            "kube-system/local-path-provisioner-",
+            "kube-system/local-path-create-",
+            "kube-system/local-path-delete-",
+        ),
         kind=_component_table.STORAGE,
         images={"addons_storage_image": "local_path_provisioner", "addons_storage_helper_image": "busybox"},
         directories=("addons_storage_directory",),
@@ -119,6 +129,7 @@ _ADDONS = (
         "load-balancer",
         switch="addons_load_balancer_addresses",
         template="addons_load_balancer_template",
+        pods=("metallb-system/metallb-controller-", "metallb-system/metallb-speaker-"),
         kind=_component_table.ADDRESSES,
         definitions=_list_definitions(_component_table.ADDRESSES),
         product="MetalLB",
@@ -132,6 +143,7 @@ _ADDONS = (
         "ingress",
         switch="addons_ingress",
         template="addons_ingress_template",
+        pods=("kube-system/traefik-",),
         kind=_component_table.INGRESS,
         definitions=_list_definitions(_component_table.INGRESS),
         product="Traefik",

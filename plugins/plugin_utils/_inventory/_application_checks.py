@@ -49,12 +49,12 @@ MOVED_DIRECTORIES = (("container_runtime_config", "root"), ("container_runtime_c
 
 
 @dataclasses.dataclass(frozen=True)
-class _AddressRange:
+class AddressRange:
     family: int
     first: int
     last: int
 
-    def overlaps(self, other: _AddressRange | None) -> bool:
+    def overlaps(self, other: AddressRange | None) -> bool:
         if other is None or self.family != other.family:
             return False
         return self.first <= other.last and other.first <= self.last
@@ -84,11 +84,11 @@ def find_warnings(inventory: Inventory) -> Iterator[str]:
     if not inventory.masters or not inventory.get_variable(inventory.masters[0], "addons_ingress", False):
         return
     master = inventory.masters[0]
-    ranges = [_parse_range(text) for text in inventory.get_variable(master, ADDRESSES, [])]
+    ranges = [parse_range(text) for text in inventory.get_variable(master, ADDRESSES, [])]
     annotations = inventory.get_variable(master, ANNOTATIONS, {})
     for key in FIXED_ADDRESS_KEYS:
         for text in str(annotations.get(key, "")).split(","):
-            fixed = _parse_range(text)
+            fixed = parse_range(text)
             if ranges and fixed and not any(map(fixed.overlaps, ranges)):
                 yield (
                     f"{ANNOTATIONS} asks for {text.strip()}, but MetalLB assigns only {ADDRESSES}. "
@@ -123,7 +123,7 @@ def _list_cluster_wide_variables() -> Iterator[str]:
             yield from addon.directories
 
 
-def _parse_range(text: str) -> _AddressRange | None:
+def parse_range(text: str) -> AddressRange | None:
     """Parse FIRST-LAST, a network or one address; None if it is invalid."""
     try:
         if "-" in text:
@@ -139,7 +139,7 @@ def _parse_range(text: str) -> _AddressRange | None:
         return None
     if first.version != last.version or int(first) > int(last):
         return None
-    return _AddressRange(first.version, int(first), int(last))
+    return AddressRange(first.version, int(first), int(last))
 
 
 def _list_taken_addresses(inventory: Inventory) -> Iterator[tuple[str, str]]:
@@ -188,10 +188,10 @@ def _check_load_balancer(inventory: Inventory, master: str) -> Findings:
 
 
 def _check_address_ranges(inventory: Inventory, items: list[object]) -> Findings:
-    taken = [(f"{description} ({text})", _parse_range(text)) for description, text in _list_taken_addresses(inventory)]
+    taken = [(f"{description} ({text})", parse_range(text)) for description, text in _list_taken_addresses(inventory)]
     remedy = "Choose addresses in the subnet of the nodes that nothing else uses, such as 192.0.2.240-192.0.2.249"
     for text in items:
-        address_range = _parse_range(str(text))
+        address_range = parse_range(str(text))
         subject = f"{ADDRESSES} has {show(text)}"
         overlapping = [description for description, other in taken if address_range and address_range.overlaps(other)]
         if address_range is None:

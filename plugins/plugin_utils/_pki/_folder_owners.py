@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import os
 import urllib.parse
 from collections.abc import Mapping
@@ -98,13 +99,33 @@ def claim_backups(directory: str, variables: Mapping[str, Any], *, apply: bool) 
     others = [owner for owner in _read_owners(directory) if not cluster.is_same(owner)]
     if apply:
         _local.make_private_directory(directory)
-        _write_owners(directory, [*others, cluster])
+        footprint = _build_footprint(_cluster_topology.get_topology(variables))
+        _write_owners(directory, [*others, dataclasses.replace(cluster, footprint=footprint)])
     if not others:
         return []
     return [
         f"No old backup is deleted in {directory}, because {others[0]} has saved backups there too. "
         f"Give each cluster a directory of its own. Then delete {os.path.join(directory, _owner.FILE)}."
     ]
+
+
+def find_other_owner(directory: str, variables: Mapping[str, Any]) -> Optional[_owner.DirectoryOwner]:
+    """Return the cluster whose backups a directory has, unless this one saves there too."""
+    cluster = identify_cluster(variables)
+    owners = _read_owners(directory)
+    if cluster is None or any(map(cluster.is_same, owners)):
+        return None
+    return next(iter(owners), None)
+
+
+def _build_footprint(topology: Topology) -> _owner.Footprint:
+    addresses = set()
+    for host in topology["hosts"].values():
+        addresses.update([host["address"], host.get("address_ipv6"), host.get("outside")])
+    if api := topology.get("api"):
+        addresses.update([api["virtual_address"], urllib.parse.urlsplit(api["endpoint"]).hostname or ""])
+    remote = topology.get("remote") or {}
+    return _owner.Footprint(tuple(sorted(str(text) for text in addresses if text)), str(remote.get("path", "")))
 
 
 def _list_control_hosts(topology: Topology) -> list[str]:

@@ -20,6 +20,14 @@ So CAs from an archive can be used on any hosts.
 
 
 @dataclasses.dataclass(frozen=True)
+class Footprint:
+    """What a copy of a cluster must not use: the addresses and DNS names of its hosts and API, and its cluster_remote."""
+
+    addresses: tuple[str, ...]
+    remote: str
+
+
+@dataclasses.dataclass(frozen=True)
 class DirectoryOwner:
     """A cluster that uses a directory.
 
@@ -28,11 +36,13 @@ class DirectoryOwner:
         inventory: the real path of its inventory file; empty if unknown.
         machines: for the address of each master and member of etcd, where Ansible connects to it; empty if unknown. Two
             private networks may have the same addresses.
+        footprint: only a directory of backups has it.
     """
 
     name: str
     inventory: str
     machines: Mapping[str, str]
+    footprint: Footprint | None = None
 
     def __str__(self) -> str:
         source = f" of {self.inventory}" if self.inventory else ""
@@ -67,7 +77,10 @@ def parse(content: bytes) -> list[DirectoryOwner]:
     try:
         for entry in json.loads(content):
             machines = {str(address): str(target) for address, target in entry["machines"].items()}
-            owners.append(DirectoryOwner(str(entry["name"]), str(entry["inventory"]), machines))
+            footprint = None
+            if recorded := entry.get("footprint"):
+                footprint = Footprint(tuple(map(str, recorded["addresses"])), str(recorded["remote"]))
+            owners.append(DirectoryOwner(str(entry["name"]), str(entry["inventory"]), machines, footprint))
     except (AttributeError, KeyError, TypeError, ValueError):
         return []
     return owners

@@ -21,6 +21,16 @@ restore_lost_keys: []
 # Whether to leave out the objects that are damaged in the snapshot, and restore the rest. Set it for one run only.
 restore_skip_damaged: false
 
+# Directory with the backups of another cluster, of which this one becomes a copy. Relative paths start at the cluster directory. Set it for one run only.
+restore_copy_of: ""
+
+# pki_archive_passphrase of that cluster, and its pki_passphrase if that is another one.
+restore_copy_passphrase: ""
+restore_copy_pki_passphrase: ""
+
+# Pods that start although the copy holds the workloads, such as those of your CNI. Each entry is the beginning of NAMESPACE/NAME.
+restore_copy_starts: []
+
 # Path of the copy of the snapshot on the members. It is deleted after the restore.
 restore_path: /var/lib/quorate/restore.db
 

@@ -60,3 +60,27 @@ argument_specs:
           - The objects that they encrypt are left out of the restored cluster.
         type: raw
         default: []
+      restore_copy_of:
+        description:
+          - Directory with the backups of another cluster, of which this one becomes a copy with CAs and keys of its own.
+          - Relative paths start at the cluster directory. Set it for one run only, as an extra variable.
+        type: str
+        default: ''
+      restore_copy_passphrase:
+        description:
+          - With C(restore_copy_of), the C(pki_archive_passphrase) of the original.
+        type: str
+        no_log: true
+        default: ''
+      restore_copy_pki_passphrase:
+        description:
+          - With C(restore_copy_of), the C(pki_passphrase) of the original, if that is another one.
+        type: str
+        no_log: true
+        default: ''
+      restore_copy_starts:
+        description:
+          - With C(restore_copy_of), the pods that start although the copy holds the workloads, such as those of your CNI.
+          - Each entry is the beginning of C(NAMESPACE/NAME), such as V(kube-system/cilium). A list, or entries separated by commas.
+        type: raw
+        default: []

@@ -3,4 +3,4 @@
 - name: End all pods, and stop the components of the node
   quorate.kubernetes.host_reset:
     pods_only: true
-  when: __restore_has_moved
+  when: __restore_ends_pods

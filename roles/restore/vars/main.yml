@@ -14,6 +14,10 @@ __restore_has_moved: >-
   {{ ansible_facts.host_observation.lost_address is defined
   and ansible_facts.host_observation.lost_address != cluster_topology.hosts[inventory_hostname].address }}
 
+# The Nodes of a copy are new, and may get other subnets than before.
+__restore_ends_pods: "{{ __restore_has_moved or (__restore_is_copy and 'kubelet' in ansible_facts.host_observation.components) }}"
+__restore_is_copy: "{{ restore_copy_of | length > 0 }}"
+
 __restore_caching_components: "{{ cluster_topology.network.components + ['kube-proxy', 'kubelet'] }}"
 # The stage nodes starts these anyway. Until then, their units may have addresses with which they cannot start.
 __restore_planned_components: >-
@@ -50,7 +54,7 @@ __restore_usage: >-
   Otherwise name a snapshot on the control node with -e restore_snapshot=PATH, or the newest one with -e restore_snapshot=latest.
   The playbooks save snapshots in {{ __restore_snapshots }}.
 
-__restore_notes: "{{ __restore_survivors.notes + __restore_source.notes }}"
+__restore_notes: "{{ ([] if __restore_is_copy else __restore_survivors.notes) + __restore_source.notes }}"
 __restore_member_summary: "the etcd data of {{ __restore_survivors.host | default('') }}."
 __restore_snapshot_summary: |-
   {{ __restore_source.upload or __restore_source.snapshot }}
@@ -58,7 +62,14 @@ __restore_snapshot_summary: |-
   What was written to the API since then is lost: new objects are gone, changed objects have their old content, and deleted objects exist again.
 __restore_summary: "{{ __restore_member_summary if __restore_from_members else __restore_snapshot_summary }}"
 
-__restore_question: |-
+__restore_question: "{{ __restore_copy_question if __restore_is_copy else __restore_own_question }}"
+__restore_copy_question: |-
+  Nothing was changed. This run would give the cluster {{ cluster_topology.name }} the data of {{ __restore_source.snapshot }}
+  (written {{ __restore_source.modified }}).
+  {{ __restore_notes | join(__restore_newline) }}
+  All that the cluster {{ cluster_topology.name }} has so far is replaced, and its pods end. Former data of etcd is renamed on the hosts and kept.
+  To confirm, add -e restore_confirmed={{ cluster_topology.name }}
+__restore_own_question: |-
   Nothing was changed. This run would restore the cluster {{ cluster_topology.name }} from {{ __restore_summary }}
   {{ (__restore_notes + [__restore_state]) | join(__restore_newline) }}
   All API servers ({{ cluster_topology.masters | join(', ') }}) and etcd members stop meanwhile. Pods keep running until controllers act on the old state.

@@ -40,7 +40,7 @@ def make_pki(folder):
     return authority, store
 
 
-def start(folder, authority, store):
+def start(folder, authority, store, *controllers):
     """A cluster with the keys of a folder pki, configured as by the role masters."""
     providers = [{"secretbox": {"keys": store.read_encryption_keys()}}, {"identity": {}}]
     resources = encryption_resources(["secrets"], providers=providers)
@@ -49,6 +49,7 @@ def start(folder, authority, store):
     api_flags = [f"--encryption-provider-config={folder}/encryption.json", "--enable-bootstrap-token-auth"]
     controller_flags = [
         "--controllers=serviceaccount-token-controller,root-ca-certificate-publisher-controller",
+        *(f"--controllers={name}-controller" for name in controllers),
         f"--service-account-private-key-file={store.path(_authority.SIGNING_KEY)}",
         f"--root-ca-file={authority.path}",
     ]
@@ -86,7 +87,7 @@ def prepare(folder, snapshot, **options):
     """Run the module restore_source, and keep the file that it returns."""
     network = {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]}
     topology = {"directory": str(folder), "remote": {}, "network": network, "pools": {"web": {"token_version": 2}}}
-    topology["versions"] = {"kubernetes": "1.37.1"}
+    topology |= {"versions": {"kubernetes": "1.37.1"}, "hosts": {}, "api": {"virtual_address": ""}, "addons": []}
     places = dict.fromkeys(("snapshot_directory", "archive_directory"), str(snapshot.parent))
     arguments = {
         "snapshot": "latest",

@@ -124,6 +124,14 @@ def test_template_mounts_exactly_the_declared_paths(addon):
 
 
 @for_each_addon
+def test_copy_of_a_cluster_starts_the_pods_of_each_workload(addon):
+    by_kind = render(addon.name)
+    workloads = [one["metadata"] for kind in ("DaemonSet", "Deployment") for one in by_kind.get(kind, [])]
+    assert workloads
+    assert {f"{one['namespace']}/{one['name']}-" for one in workloads} <= set(addon.pods)
+
+
+@for_each_addon
 def test_directories_are_checked_like_other_paths_of_hosts(addon):
     assert set(addon.directories) <= set(HOST_PATHS)
 

@@ -105,3 +105,18 @@ def test_both_clusters_learn_that_they_share_a_folder_of_backups(tmp_path: Path)
         _folder_owners.claim_backups(str(folder), one, apply=True) for one in (cluster(), cluster(), SECOND, cluster())
     ]
     assert [len(warnings) for warnings in found] == [0, 0, 1, 1]
+
+
+def test_backups_tell_whose_they_are_and_what_a_copy_must_avoid(tmp_path: Path) -> None:
+    variables = cluster()
+    topology = variables["cluster_topology"]
+    topology["hosts"]["w1"].update(address_ipv6="fd00::2", outside="w1.example.com")
+    topology["api"] = {"virtual_address": "192.0.2.10", "endpoint": "https://api.example.com:6443"}
+    topology["remote"] = {"path": "bucket/production"}
+    assert _folder_owners.find_other_owner(str(tmp_path), SECOND) is None
+    _folder_owners.claim_backups(str(tmp_path), variables, apply=True)
+    assert _folder_owners.find_other_owner(str(tmp_path), variables) is None
+    owner = _folder_owners.find_other_owner(str(tmp_path), SECOND)
+    addresses = ("192.0.2.1", "192.0.2.10", "192.0.2.2", "api.example.com", "fd00::2", "w1.example.com")
+    assert owner
+    assert owner.footprint == _owner.Footprint(addresses, "bucket/production")
