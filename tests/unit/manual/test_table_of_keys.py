@@ -121,6 +121,7 @@ def test_each_place_that_creates_keys_has_its_rows() -> None:
         "plugins/module_utils/_pools/_credentials.py": "Pool node",
         "plugins/plugin_utils/_action/_api.py": "A task's API client",
         "plugins/plugin_utils/_charts/_access.py": "A task's API client",
+        "plugins/plugin_utils/_definitions/_definition_store.py": "Definitions of hosts, in the temporary files of a run",
         "plugins/plugin_utils/_pki/_authority.py": "A task's API client",
         "plugins/plugin_utils/_pki/_authority_apply.py": "Kubernetes, etcd and front proxy CAs",
         "plugins/plugin_utils/_pki/_rotation.py": "Next and former keys",
