@@ -9,6 +9,7 @@
         cluster_topology:
           run: "{{ run }}"
           name: kubernetes
+          label: ""
           directory: "{{ hostvars.m1.inventory_dir }}"
           masters: [m1]
           nodes: [m1]
