@@ -48,6 +48,10 @@ clusters:
   binaries: [addons]
   untimed: true
 
+company:
+  tier: long
+  untimed: true
+
 external:
   tier: long
   setup: [upgrade]

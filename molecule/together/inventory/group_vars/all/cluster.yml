@@ -16,6 +16,20 @@ cluster_remote_member_settings:
 # The tests start the service, so that they know which snapshot is the latest.
 etcd_snapshot_schedule: "2099-01-01 00:00"
 
+# It signs nothing, but gives the pool its other agent.
+node_trusted_cas:
+  - |
+    -----BEGIN CERTIFICATE-----
+    MIIBeTCCAR+gAwIBAgIUUYPUhT/HVHdikPuhH5ATqdnHPIUwCgYIKoZIzj0EAwIw
+    GDEWMBQGA1UEAwwNZXhhbXBsZS1wcm94eTAgFw0yNzAxMDMwMTEzMzhaGA8yMDgx
+    MTAwNjAyMTMzOFowGDEWMBQGA1UEAwwNZXhhbXBsZS1wcm94eTBZMBMGByqGSM49
+    AgEGCCqGSM49AwEHA0IABNQmwykl2BCzXZcVPjUmZM1iTK9kM6Qyy3OEn+yZcGUc
+    a7ZdtDMbzfvyT4hNIROd//RslyUvZritvIue5bOXRYmjRTBDMB0GA1UdDgQWBBQN
+    6odt1QRAFtXt3ecegCltTwdUczASBgNVHRMBAf8ECDAGAQH/AgEBMA4GA1UdDwEB
+    /wQEAwIBhjAKBggqhkjOPQQDAgNIADBFAiBxairJuxctuaV/aMsRKHvTInkJiTa4
+    v5FXWSGl+Ah5aAIhANYvoVcxlX/L5riJ0SkvkceGYuHV2mFK/Zv6O3H/ITL+
+    -----END CERTIFICATE-----
+
 # The tests serve the programs of the lab here, for the machines of the pool.
 artifacts_mirror: http://192.168.77.1:18077/artifacts/
 cluster_pools:
