@@ -269,4 +269,4 @@ def test_charts_and_helm_cross_the_air_gap(servers, wheels, tmp_path):  # noqa: 
     # It does not trust this proxy, so a download would fail.
     far.environment["HTTPS_PROXY"] = servers.url
     assert "create Deployment shop" in far.run(row=row, helm="bundle/control/bin/helm", check=True)["output"]
-    assert "Write a new bundle" in far.refusal(row=newer, state="fetched")
+    assert "Write a new bundle" in far.refusal(row=newer, stop_after="checks")
