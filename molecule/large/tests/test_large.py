@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
 from tests.bench.played.cluster import Cluster
 from tests.cluster.availability import assert_available
 from tests.cluster.hosts import run_command, run_parallel
@@ -66,6 +67,10 @@ def essence(observation) -> dict:
             name: {
                 **one,
                 "named_keys": None,
+                "repairs": one.get("repairs", []),
+                # A run uses the digest of the running binary only to find a deviation.
+                "program_digest": None,
+                "deviations": _model.list_deviations(one, observation),
                 "unit": {key: one["unit"][key] for key in ("active", "process", "inputs")},
             }
             for name, one in observation["components"].items()
@@ -89,6 +94,14 @@ def test_played_host_of_the_benchmark_is_like_a_real_one(inventory, variables, a
     }
     for name, address in addresses.items():
         played.add("masters" if name in MASTERS else "workers", name, address)
+    hardware = {key: real["m1"]["kernel"][key] for key in ("cpus", "memory_class")}
+
+    def report_real_hardware(_name, module, _arguments, answer):
+        """The resources that kubelet reserves depend on it."""
+        if module == "host_facts":
+            answer["ansible_facts"]["host_observation"]["kernel"].update(hardware)
+
+    played.watch = report_real_hardware
     calls = played.playbook("site").ok().calls
     for name, wanted in real.items():
         found = played.host(name).host_facts(next(call[2] for call in calls if call[:2] == (name, "host_facts")))
