@@ -8,12 +8,11 @@ It lacks Envoy, which is not written in Go.
 
 from __future__ import annotations
 
-import tempfile
 from pathlib import Path
 
 from . import golang, layers, paths, platform
 from .archive import ROOT, USUAL_PATH, Image, docker_archive
-from .process import locked, print_built_path, run_long
+from .process import build_once, print_built_path, run_long
 
 MODULE = "github.com/cilium/cilium"
 VERSION = "1.20.6"
@@ -46,11 +45,7 @@ LINKS = {
 def ensure(cache: paths.Cache) -> Path:
     """Return the archive of the image. Build it if it is missing."""
     archive = cache.build / f"cilium-{VERSION}.tar"
-    with locked(archive.with_suffix(".lock"), purpose="building Cilium"):
-        if not archive.exists():
-            with tempfile.TemporaryDirectory(dir=cache.build, prefix="cilium-") as folder:
-                _build_image(cache, Path(folder)).replace(archive)
-    return archive
+    return build_once(archive, purpose="building Cilium", build=lambda folder: _build_image(cache, folder))
 
 
 def _build_image(cache: paths.Cache, folder: Path) -> Path:

@@ -5,12 +5,11 @@
 
 from __future__ import annotations
 
-import tempfile
 from pathlib import Path
 
 from . import layers, paths, platform
 from .archive import USUAL_PATH, Image, docker_archive
-from .process import locked, print_built_path
+from .process import build_once, print_built_path
 
 VERSION = "15"
 IMAGE = f"docker.io/library/postgres:{VERSION}"
@@ -25,11 +24,9 @@ LINKS = {"var/run/postgresql": "/tmp"}
 def ensure(cache: paths.Cache) -> Path:
     """Return the archive of the image. Build it if it is missing."""
     archive = cache.build / f"postgres-{VERSION}.tar"
-    with locked(archive.with_suffix(".lock"), purpose="building the image of PostgreSQL"):
-        if not archive.exists():
-            with tempfile.TemporaryDirectory(dir=cache.build, prefix="postgres-") as folder:
-                _build_image(cache, Path(folder)).replace(archive)
-    return archive
+    return build_once(
+        archive, purpose="building the image of PostgreSQL", build=lambda folder: _build_image(cache, folder)
+    )
 
 
 def _build_image(cache: paths.Cache, folder: Path) -> Path:

@@ -11,6 +11,7 @@ import os
 import shlex
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
@@ -113,6 +114,15 @@ def _wait(child: subprocess.Popen[bytes], *, label: str, started: float) -> int:
             return child.wait(timeout=STATUS_INTERVAL)
         except subprocess.TimeoutExpired:
             print_status(f"{label}: {time.monotonic() - started:.0f} s so far")
+
+
+def build_once(target: Path, *, purpose: str, build: Callable[[Path], Path]) -> Path:
+    """Return a file of the cache. If it is missing, `build` gets an empty folder and returns the file that it has made there."""
+    with locked(target.with_suffix(".lock"), purpose=purpose):
+        if not target.exists():
+            with tempfile.TemporaryDirectory(dir=target.parent, prefix=f"{target.stem}-") as folder:
+                build(Path(folder)).replace(target)
+    return target
 
 
 @contextlib.contextmanager
