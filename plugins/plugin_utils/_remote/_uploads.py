@@ -15,11 +15,12 @@ import time
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_NAME
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _options, _rclone, _state
 
-NAME = re.compile(_client.MEMBERS_DIRECTORY + r"/(?P<member>\w[\w.-]*)/(?P<file>\d{8}T\d{6}Z\.db)", re.ASCII)
+NAME = re.compile(rf"{_client.MEMBERS_DIRECTORY}/(?P<member>\w[\w.-]*)/(?P<file>{SNAPSHOT_NAME.pattern})", re.ASCII)
 
 CLOCK_SKEW_SECONDS = 15 * 60
 """S3 refuses a request from a host whose clock differs by more."""
