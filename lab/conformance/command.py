@@ -86,16 +86,15 @@ def run(options: argparse.Namespace, cache: Cache) -> None:
 
 
 def _running_hosts(path: Path) -> list[Host]:
-    """The hosts of an inventory. They have to belong to the lab, because the tests evict pods and change the whole cluster."""
+    """The running hosts of an inventory. They have to belong to the lab, because the tests evict pods and change the whole cluster."""
     wanted = inventory.read(path)
     running = {
         container.host for container in podman.existing() if container.running and container.inventory == str(path)
     }
-    if missing := [host.name for host in wanted if host not in running]:
-        raise LabError(
-            f"cannot run the tests: the lab does not run {', '.join(missing)}; run 'make cluster INVENTORY={path}' first"
-        )
-    return wanted
+    if running.isdisjoint(wanted):
+        names = ", ".join(host.name for host in wanted)
+        raise LabError(f"cannot run the tests: the lab does not run {names}; run 'make cluster INVENTORY={path}' first")
+    return [host for host in wanted if host in running]
 
 
 def _connect(path: Path, cache: Cache) -> tuple[Build, Cluster]:
@@ -122,7 +121,7 @@ def _prepared(cluster: Cluster, *, lab_hosts: Sequence[Host], build: Build, chos
         node.name for node in nodes if not node.pod_networks or node.name not in {host.name for host in lab_hosts}
     ]:
         raise LabError(
-            f"cannot run the tests on {', '.join(unknown)}: each node needs a pod CIDR, and a host of its name in the inventory"
+            f"cannot run the tests on {', '.join(unknown)}: each node needs a pod CIDR, and a running host of its name in the inventory"
         )
     pod_networks = [network for node in nodes for network in node.pod_networks]
     built = images.ensure(build, [reference for reference in suite.images(build) if chosen.needs(reference)])

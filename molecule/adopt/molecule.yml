@@ -1,5 +1,6 @@
 ---
 # A cluster of the real kubeadm is adopted, given back, adopted again, and then operated like any other.
+# At the end it is recovered from one master, and runs the conformance tests.
 # The tests type all commands as users do: with the installed package, and without an ansible.cfg.
 scenario:
   name: adopt
@@ -8,6 +9,7 @@ scenario:
     - create
     - prepare
     - verify
+    - verify last
     - verify ../shared/installed
     - verify ../shared/secrets
     - destroy

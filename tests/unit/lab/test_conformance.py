@@ -15,7 +15,9 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.lab import layers
-from ansible_collections.quorate.kubernetes.lab.conformance import focus, hosts, registry, results, suite
+from ansible_collections.quorate.kubernetes.lab.conformance import command, focus, hosts, registry, results, suite
+from ansible_collections.quorate.kubernetes.lab.hosts import Container
+from ansible_collections.quorate.kubernetes.lab.inventory import Host
 from ansible_collections.quorate.kubernetes.lab.process import LabError
 
 NAMES = (
@@ -134,3 +136,17 @@ def test_the_registry_serves_a_whole_image(tmp_path: Path) -> None:
             content = get(f"blobs/{part['digest']}")[1]
             assert (f"sha256:{hashlib.sha256(content).hexdigest()}", len(content)) == (part["digest"], part["size"])
         assert get("manifests/2")[0] == 404
+
+
+def test_only_running_containers_of_the_inventory_count_as_its_hosts(monkeypatch):
+    wanted = [Host(f"m{number}", f"192.168.77.1{number}") for number in (1, 2, 3)]
+    containers = [
+        Container("m1", running=True, inventory="/ours", address="192.168.77.11"),
+        Container("m2", running=False, inventory="/ours", address="192.168.77.12"),
+        Container("m3", running=True, inventory="/other", address="192.168.77.13"),
+    ]
+    monkeypatch.setattr(command.inventory, "read", lambda _path: wanted)
+    monkeypatch.setattr(command.podman, "existing", lambda: containers)
+    assert command._running_hosts(Path("/ours")) == wanted[:1]
+    with pytest.raises(LabError, match="the lab does not run m1, m2, m3"):
+        command._running_hosts(Path("/servers"))

@@ -1,0 +1,92 @@
+"""The cluster of test_adopt.py loses all masters but one, and then has to pass Kubernetes' conformance tests.
+
+By now it has been adopted from kubeadm, upgraded and restored from a snapshot, and its CAs have been rotated.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import yaml
+
+from lab.inventory import listing_of
+from tests.cluster.etcd import all_voters, member_roles
+from tests.cluster.hosts import run_command
+from tests.cluster.inventory import link_inventory
+from tests.cluster.lab_command import ROOT, run_lab_command
+from tests.cluster.objects import CONFIG_MAPS, create_config_map
+from tests.cluster.playbook import assert_ok, run_playbook
+from tests.cluster.progress import PROGRESS
+from tests.cluster.wait import wait_until
+
+pytestmark = pytest.mark.release
+
+SURVIVOR, LOST = "m1", ["m2", "m3", "m4"]
+LAB = Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory")
+# A run on kept hosts resumes from these results.
+RESULTS = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "kept/conformance")
+
+
+@pytest.fixture(scope="session")
+def inventory_data(inventory):
+    return listing_of(inventory / "hosts.yml")
+
+
+@pytest.fixture(scope="module", autouse=True)
+def delete_snapshots(hosts):
+    """The cluster does not encrypt its Secrets, so the search for secrets would find them there."""
+    yield
+    run_command(hosts[SURVIVOR], "find /var/lib/quorate -path '*/snapshots/*.db' -delete")
+
+
+def write_inventory_without_lost_masters(inventory, folder):
+    groups = yaml.safe_load((inventory / "hosts.yml").read_text(encoding="utf-8"))
+    for group in groups.values():
+        for name in LOST:
+            group.get("hosts", {}).pop(name, None)
+    shutil.rmtree(folder, ignore_errors=True)
+    link_inventory(inventory, folder, exclude=["hosts.yml"])
+    (folder / "hosts.yml").write_text(yaml.safe_dump(groups), encoding="utf-8")
+
+
+def run_conformance_tests(*options):
+    """Return the exit code and the lines of the output."""
+    command = [sys.executable, "-m", "lab", "conformance", f"--inventory={LAB}", f"--results={RESULTS}", *options]
+    lines = []
+    with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as child:
+        for line in child.stdout:
+            lines.append(line.rstrip())
+            PROGRESS.activity = lines[-1]
+    return child.returncode, lines
+
+
+def test_cluster_is_recovered_from_one_survivor(inventory, final_inventory, api, etcdctl, kubectl):
+    create_config_map(api, "before-the-loss")
+    run_lab_command("kill", *LOST)
+    write_inventory_without_lost_masters(inventory, final_inventory)
+
+    options = ("-e", "restore_from=members", "-e", "restore_confirmed=kubernetes")
+    assert_ok(run_playbook("restore", *options, inventory=final_inventory))
+    wait_until("the load balancer", lambda: api.get(f"{CONFIG_MAPS}/before-the-loss"), within=30)
+    assert member_roles(etcdctl, SURVIVOR) == all_voters([SURVIVOR])
+
+    kubectl("delete", "node", *LOST, "--ignore-not-found")
+    assert_ok(run_playbook("site", inventory=final_inventory))
+    assert_ok(run_playbook("status", "-e", "status_wait=300", inventory=final_inventory))
+
+
+def test_conformance_tests_pass(inventory, report):
+    """A test may miss a deadline while the others take the processors. It then has to pass alone, and the report names it."""
+    shutil.copy(inventory / "admin.kubeconfig", LAB)
+    code, lines = run_conformance_tests("--processes=12")
+    if code != 0:
+        code, lines = run_conformance_tests("--processes=1", "--repeat=failed")
+    summary = [line for line in lines if not line.startswith("[")]
+    for line in summary:
+        report(line)
+    assert code == 0, "\n".join(summary)
