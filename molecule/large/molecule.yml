@@ -5,7 +5,6 @@ scenario:
   test_sequence:
     - create
     - converge
-    - idempotence
     - verify tests
     - verify ../shared/secrets
     - destroy

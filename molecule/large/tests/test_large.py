@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 from tests.bench.played.cluster import Cluster
 from tests.cluster.availability import assert_available
 from tests.cluster.hosts import run_command, run_parallel
-from tests.cluster.playbook import assert_ok, environment, run_playbook
+from tests.cluster.playbook import Run, assert_ok, assert_unchanged, environment, run_playbook
 from tests.cluster.ssh import forward_port
 from tests.cluster.wait import wait_until
 
@@ -36,7 +36,7 @@ BUCKET = re.compile(
 
 
 def observe(inventory, folder) -> dict:
-    """The observation of each real host."""
+    """The observation of each real host, from a run of site that has to change nothing."""
     save = {
         "ansible.builtin.copy": {
             "content": "{{ ansible_facts.host_observation | to_json }}",
@@ -45,15 +45,19 @@ def observe(inventory, folder) -> dict:
     }
     plays = [
         {"import_playbook": "quorate.kubernetes.site"},
-        {"hosts": "all", "gather_facts": False, "tasks": [{**save, "delegate_to": "localhost"}]},
+        {"hosts": "all", "gather_facts": False, "tasks": [{**save, "delegate_to": "localhost", "changed_when": False}]},
     ]
     (folder / "observe.yml").write_text(yaml.safe_dump(plays))
-    subprocess.run(
+    done = subprocess.run(
         ["ansible-playbook", "-i", inventory, folder / "observe.yml"],
         env=environment(),
-        check=True,
+        check=False,
         stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
     )
+    assert_unchanged(assert_ok(Run(code=done.returncode, output=done.stdout)))
     return {name: json.loads((folder / name).read_text()) for name in ("m1", "w2")}
 
 
