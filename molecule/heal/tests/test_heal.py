@@ -38,6 +38,7 @@ from tests.cluster.playbook import (
 from tests.cluster.wait import wait_until
 
 WATCHER_MODE = "--extra-vars=heal_mode=patient"
+ANSIBLE_RULEBOOK = ROOT / "tests/gate/eda.sh"
 
 
 def test_check_of_a_healthy_cluster_runs_one_module_per_member(inventory: Path) -> None:
@@ -285,6 +286,8 @@ def test_timer_replaces_a_failed_member_by_a_spare(
 def test_rulebook_cancels_and_starts_replacements(
     inventory_with: Callable[..., Path], tmp_path: Path, etcdctl: Callable[..., str]
 ) -> None:
+    # The first call installs the program. That must not count against the time limits below.
+    subprocess.run([ANSIBLE_RULEBOOK, "--help"], stdin=subprocess.DEVNULL, check=True)
     folder = inventory_with("e1", "e2", "e4", spare="e3")
     run_lab_command("start", "e3")
     assert_ok(run_playbook("reset", "--limit=e3", "--extra-vars=reset_confirmed=true", inventory=folder))
@@ -293,6 +296,8 @@ def test_rulebook_cancels_and_starts_replacements(
     kill_playbook_at("heal", inventory=folder, task="Record the planned replacements", line=r"changed: \[e3\]")
     assert "e2 replaced by e3" in record.read_text(encoding="utf-8")
     run_lab_command("start", "e2")
+    # A check that finds e2 still down would resume the replacement.
+    wait_until("the return of e2", lambda: member_roles(etcdctl, "e2"), within=60)
 
     (tmp_path / "vars.yml").write_text(
         yaml.safe_dump({"etcd_inventory": str(folder), "etcd_every": 2}), encoding="utf-8"
@@ -306,7 +311,7 @@ def test_rulebook_cancels_and_starts_replacements(
     with (
         log.open("w", encoding="utf-8") as output,
         subprocess.Popen(
-            [ROOT / "tests/gate/eda.sh", *words],
+            [ANSIBLE_RULEBOOK, *words],
             cwd=ROOT,
             stdin=subprocess.DEVNULL,
             stdout=output,
