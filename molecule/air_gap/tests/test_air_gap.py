@@ -6,6 +6,7 @@ import contextlib
 import hashlib
 import json
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -34,6 +35,7 @@ PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
 # MetalLB gives the first address to the chart. The second one is for the smoke test.
 ADDRESS, LAST_ADDRESS = "192.168.77.240", "192.168.77.241"
 CHART = "repository/logbook-1.0.0.tgz"
+SINGLE_REPLICAS = {"default/logbook", "kube-system/local-path-provisioner", "metallb-system/metallb-controller"}
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "nft")
 LIST_PACKAGES = {"m1": "dpkg-query --show", "w1": "rpm --query --all --queryformat '%{NAME} %{EVR}\\n'"}
 # What says where packages come from.
@@ -271,7 +273,11 @@ def test_chart_has_its_volume_and_its_address(hosts):
 def test_upgrade_takes_the_next_minor_version_from_the_bundle(hosts, far_side):
     before = logbook(hosts)
     assert_ok(far_side(f"sed -i '/^cluster_version:/s/{OLD}/{NEW}/' {VARIABLES}"))
-    assert_no_warning(assert_ok(far_side(f"{PLAYBOOK}upgrade")))
+    run = assert_ok(far_side(f"{PLAYBOOK}upgrade"))
+    # The drains warn of each application that has one replica. Nothing else may warn.
+    evicted = re.findall(r"\[WARNING\]: The last ready pod of Deployment (\S+) was evicted", run.flat_output)
+    assert {"default/logbook"} <= set(evicted) <= SINGLE_REPLICAS, run.last_lines
+    assert len(evicted) == run.output.count("WARNING]"), re.findall(r".*WARNING\].*", run.output)
     assert running_versions(hosts) == {NEW}
     after = logbook(hosts)
     assert after[: len(before)] == before
