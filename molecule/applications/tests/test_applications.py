@@ -157,7 +157,7 @@ def test_load_adds_pods(reader, api):
 
 
 def test_deleted_namespace_returns_with_its_entries(reader, api, inventory, guestbook, volume):
-    reader.type(f"{PLAYBOOK}backup")
+    assert "does not contain the data of 1 PersistentVolume" in reader.type(f"{PLAYBOOK}backup").flat_output
     assert guestbook.request("after the backup").status == 201
     reader.type("kubectl delete namespace guestbook")
     wait_until("Traefik drops the route", lambda: guestbook.request().status == 404, within=30)
@@ -176,8 +176,7 @@ def test_second_run_changes_nothing(reader):
     assert_unchanged(reader.type(f"{PLAYBOOK}site"))
 
 
-def test_backup_names_its_limit_and_status_is_healthy(reader, inventory):
-    assert "does not contain the data of 1 PersistentVolume" in reader.type(f"{PLAYBOOK}backup").flat_output
+def test_status_is_healthy(reader, inventory):
     reader.type(f"{PLAYBOOK}status")
     status = json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))
     assert status["state"] == "healthy", status["findings"]
