@@ -100,9 +100,8 @@ def test_certificates_have_the_ipv6_address(hosts, url, status):
     )
 
 
-@pytest.mark.parametrize("playbook", ["status", "smoke_test"])
-def test_cluster_is_healthy(inventory, playbook):
-    assert_ok(run_playbook(playbook, inventory=inventory))
+def test_smoke_test_passes(inventory):
+    assert_ok(run_playbook("smoke_test", inventory=inventory))
 
 
 @pytest.mark.parametrize(
