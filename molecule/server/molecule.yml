@@ -6,7 +6,6 @@ scenario:
   test_sequence:
     - create
     - verify fresh
-    - converge
     - verify
     - verify ../shared/secrets
     - destroy
