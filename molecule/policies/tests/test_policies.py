@@ -254,7 +254,10 @@ def test_lost_rules_are_reported_and_restored(shop, hosts, inventory):
 
 
 def test_rules_are_there_before_the_pods_of_a_rebooted_node(shop, hosts):
-    run_lab_command("restart", "w1")
+    """The node loses its power, because a graceful shutdown would end these pods for good: they have no controller."""
+    run_command(hosts["w1"], "sync")
+    run_lab_command("kill", "w1")
+    run_lab_command("start", "w1")
     shop.assert_open(of("far"), within=400)
     enforcing = run_command(hosts["w1"], f"systemctl show --value --property=ActiveEnterTimestampMonotonic {ENGINE}")
     assert 0 < int(enforcing) < int(start_times(hosts["w1"])["kubelet"])
