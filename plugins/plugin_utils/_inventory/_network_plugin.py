@@ -1,7 +1,21 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the interface that each value of cluster_network implements on the control node."""
+"""Private to quorate.kubernetes: the interface that each value of cluster_network implements on the control node.
+
+Each value but none also has these parts, here with the files of flannel:
+
+- The role of its name, with its component and its RBAC rules (network-access.yml.j2). With a store in etcd, it also has
+  the tasks files network and leave, for the hosts in C(__network_leaving).
+- Its configuration format, and what a node observes of it: _flannel.py and _pod_network.py in module_utils/_kubernetes.
+- Its drift and repairs, in module_utils/_node_network.
+
+Only these other places have its name:
+
+- the tables with rows for all components: packages, ports, certificates, and what reset removes
+- the roles workers and cluster, which load its variables, because import_role cannot take a name from the inventory
+- released names, such as etcd_flannel, and the annotation of flannel that the approver of pools sets and protects
+"""
 
 from __future__ import annotations
 

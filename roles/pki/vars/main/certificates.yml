@@ -3,7 +3,8 @@
 # Kubernetes and etcd read the user from the common name. Kubernetes reads the groups from the organizations.
 # Components of nodes have one user for each node, so that one host can be expelled without the others.
 # If you change the user of a certificate, change its path too. Programs reload a changed certificate at once,
-# but a later stage gives the new user its rights.
+# but a later stage gives the new user its rights. With a new path, a program uses the new certificate only after its restart.
+# Name the old path as obsolete in the component, and in __pki_former_paths.
 __pki_certificates:
   etcd:
     # Also a client certificate, because the gRPC gateway of etcd connects to its own server with it.
