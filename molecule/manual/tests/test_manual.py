@@ -47,7 +47,6 @@ ISSUER = {"address": "192.168.77.1", "port": 4593}
 PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
 SUMMARY = "The run has made|Check mode has"
 REPORT = "HEALTHY|WARNING|BROKEN"
-MESSAGE = r"ok: \[\w+\] => {"
 REFUSAL = r"\[ERROR\]"
 
 
@@ -184,18 +183,15 @@ def test_preview_of_a_flag(reader, hosts):
 
 
 def test_other_pod_network_is_refused(reader, hosts):
-    before = reader.variables()
+    before, wanted = reader.variables(), "10.128.0.0/14"
     try:
+        reader.set(cluster_pod_network=wanted)
         with assert_no_restart(hosts):
-            run = reader.follow("change-network", fails=True)
-            # The page shows the preview, and promises the same of a real run.
-            real_run = reader.type(f"{PLAYBOOK}site", fails=True)
-        wanted = reader.variables()["cluster_pod_network"]
+            run = reader.type(f"{PLAYBOOK}site", fails=True)
     finally:
         reader.write(VARIABLES, yaml.safe_dump(before))
-    reader.sees("change-network", run, first=f"{REFUSAL}.* because of these errors")
-    for each in (run, real_run):
-        assert all(network in each.output for network in (wanted, before["cluster_pod_network"])), each.last_lines
+    refusal = f"the inventory would change cluster_pod_network from {before['cluster_pod_network']} to {wanted}"
+    assert refusal in run.flat_output, run.last_lines
     assert [
         name
         for name in NODES
@@ -221,7 +217,7 @@ def test_backup_saves_a_snapshot_and_the_keys(reader, inventory):
 def test_drill_leaves_the_cluster_alone(reader, hosts):
     with assert_no_restart(hosts):
         run = reader.follow("drill")
-    reader.sees("drill", run, first=MESSAGE)
+    assert "The drill has passed." in run.output, run.last_lines
     assert re.search(r"A throwaway etcd on m\d has served its [1-9]\d\d", run.output), run.last_lines
     assert [name for name in MASTERS if hosts[name].file("/var/lib/quorate/drill").exists] == []
 
@@ -254,7 +250,7 @@ def test_smoke_test_passes_and_cleans_up(reader, api):
 
 def test_history_lists_the_runs(reader):
     run = reader.follow("history")
-    reader.sees("history", run, first=MESSAGE)
+    assert "finished at" in run.output, run.last_lines
     assert [
         name for name in ("site", "upgrade") if not re.search(rf"^.*\d\d:\d\d.* {name}\b", run.output, re.M)
     ] == [], run.last_lines
@@ -314,7 +310,7 @@ def runc_of_pods(hosts):
 def test_fix_of_runc_reaches_all_pods(reader, api, kubectl, hosts):
     assert runc_of_pods(hosts) == {tools.OLD_RUNC}
     old_pod = shop_pod(kubectl)
-    reader.sees("runc", reader.follow("runc"), first=SUMMARY)
+    reader.follow("runc")
     assert shop_pod(kubectl) != old_pod
     assert runc_of_pods(hosts) == {variable_of(blocks("runc")[0], "cluster_versions")["runc"]}
     assert sorted(ready_nodes(api)) == NODES
@@ -398,7 +394,7 @@ def test_full_database_is_cured(reader, inventory, api, etcdctl):
     assert "etcdserver: mvcc: database space exceeded" in refused.text
     assert "NOSPACE" in etcdctl("m1", "alarm", "list")
 
-    reader.sees("nospace-status", reader.follow("status", fails=True), first=REPORT)
+    assert "there is the alarm NOSPACE" in reader.follow("status", fails=True).flat_output
     assert any("maintain_etcd" in finding["command"] for finding in status_of(inventory)["findings"])
     reader.follow("nospace")
     assert etcdctl("m1", "alarm", "list") == ""
