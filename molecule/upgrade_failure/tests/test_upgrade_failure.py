@@ -352,14 +352,21 @@ def test_failed_worker_is_rolled_back_and_uncordoned_on_request(
     assert not_ready_nodes(api) == []
 
 
-def test_worker_that_fails_during_drain_is_reported(inventory: Path, api: Api) -> None:
+def test_worker_that_fails_during_drain_is_reported(inventory: Path, api: Api, tmp_path: Path) -> None:
+    is_off, hook = tmp_path / "is_off", tmp_path / "after_drain.yml"
+    # The node has no pods left to evict. Without this hook, the run could restart its kubelet before the power is cut.
+    wait = {"name": "Wait until w1 is off", "ansible.builtin.wait_for": {"path": str(is_off)}}
+    hook.write_text(yaml.safe_dump([{**wait, "delegate_to": "localhost"}]), encoding="utf-8")
+    hooks = json.dumps({"cluster_hooks": {"after_drain": str(hook)}})
+
     def kill_worker() -> None:
         wait_until("a cordoned node", lambda: cordoned_nodes(api) == ["w1"], within=180)
         run_lab_command("kill", "w1")
+        is_off.touch()
 
     killer = threading.Thread(target=kill_worker)
     killer.start()
-    run = run_playbook("upgrade", inventory=inventory)
+    run = run_playbook("upgrade", f"--extra-vars={hooks}", inventory=inventory)
     killer.join()
     run_lab_command("start", "w1")
     assert run.code != 0, run.output
