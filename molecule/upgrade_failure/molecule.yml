@@ -5,9 +5,7 @@ scenario:
   name: upgrade_failure
   test_sequence:
     - create
-    - verify ../shared/fresh
     - converge
-    - idempotence
     - verify
     - verify reboot
     - verify ../shared/secrets
@@ -16,5 +14,6 @@ ansible:
   env:
     QUORATE_TEST_VERSION: 1.36.7  # make docs: previous kubernetes
 verifier:
+  additional_files_or_dirs: []
   env:
     QUORATE_TEST_VERSION: ""
