@@ -75,8 +75,12 @@ def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:
 def get_earlier_hosts(variables: Mapping[str, Any]) -> list[str]:
     """Return the hosts that come before that of a task, in a step or a play that takes one after the other."""
     step = variables.get("__cluster_step")
+    if step and not step["queue"]:
+        # The hosts of a batch take this step together.
+        hosts = list(variables["ansible_play_hosts"])
+        return hosts[: hosts.index(variables["ansible_play_batch"][0])]
     hosts = list(step["queue"] if step else variables["ansible_play_hosts_all"])
-    return hosts[: hosts.index(variables["inventory_hostname"])] if hosts else []
+    return hosts[: hosts.index(variables["inventory_hostname"])]
 
 
 def get_left_out(variables: Mapping[str, Any]) -> list[str]:

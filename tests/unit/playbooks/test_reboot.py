@@ -88,6 +88,8 @@ class Connection(ConnectionBase):
             text = in_data.decode().replace("\\\\", "")
             name = next((ours or builtin for ours, builtin in MODULE.findall(text)), "unknown")
             words = " ".join([name, *dict.fromkeys(WORDS.findall(text))])
+            if assumed := re.search(r'"assume_healthy": \\["(.*?)"\\]', text):
+                words += " after " + " ".join(re.findall(r"\\w+", assumed[1]))
             self._log(host, words)
             found = results["modules"].get(f"{name} {host}", results["modules"].get(name, {"changed": False}))
             if name == "host_facts" and '"reboot": true' not in text:
@@ -302,6 +304,17 @@ def test_other_api_servers_are_checked_even_if_this_one_was_down(reboot: Callabl
     run = reboot("--limit", "m2", observed={"m2": {"components": down}})
     assert run.code == 0, run.output
     assert run.log.index("m2: api_servers_info") < run.log.index("m2: reboot")
+
+
+def test_preview_counts_the_earlier_members_as_healthy(reboot: Callable[..., Run]) -> None:
+    """A member that is down now will have rebooted by then, so it must not make the preview refuse the next one."""
+    run = reboot("--check", "--limit", "masters")
+    assert run.code == 0, run.output
+    assert list(dict.fromkeys(line for line in run.log if "etcd_quorum restart" in line)) == [
+        "m3: etcd_quorum restart",
+        "m2: etcd_quorum restart after m3",
+        "m1: etcd_quorum restart after m3 m2",
+    ]
 
 
 def test_run_stops_at_a_host_that_does_not_come_back(reboot: Callable[..., Run]) -> None:
