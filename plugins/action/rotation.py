@@ -51,8 +51,9 @@ ARGUMENT_SPEC: dict[str, Any] = {
 NOT_CROSS_SIGNED = (
     "The new CA is not used yet, because the old Kubernetes CA has not signed it: it is not allowed to sign CAs, "
     "both have the same name, or its key is not here. Clients that trust only the old CA would reject the API servers. Restart all "
-    "workloads that use the API, write new kubeconfigs for all users, and run this playbook again with -e "
-    "rotate_ignore_outdated_clients=true"
+    "workloads that use the API, and give all other clients pki/kubernetes/trusted.crt, which has both CAs. Then run "
+    "this playbook again with -e rotate_ignore_outdated_clients=true. All client certificates of the old CA stop "
+    "working in that run, so write new kubeconfigs after it."
 )
 
 FORMER_PASSPHRASES = (
