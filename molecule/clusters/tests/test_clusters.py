@@ -170,7 +170,7 @@ def test_loop_shows_which_cluster_is_behind():
     PRODUCTION.set(addons_storage=True, addons_load_balancer_addresses=["192.168.77.240-192.168.77.243"])
     production, staging = REPOSITORY.follow("behind").output.splitlines()
     assert (DEFAULT["kubernetes"] in production, production.endswith("check.log")) == (True, True)
-    assert staging.endswith("up to date")
+    assert staging.endswith("matches its inventory")
 
 
 def test_production_gets_an_application_and_a_backup():
