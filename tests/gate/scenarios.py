@@ -18,7 +18,9 @@ from tests.manual.tools import OLD_RUNC
 ROOT = Path(__file__).resolve().parents[2]
 MOLECULE = ROOT / "molecule"
 TIERS = ("gate", "long", "release")
-ARM64_PACKAGES = "agnhost cni_plugins containerd coredns flannel flannel_cni kube_network_policies kubernetes pause runc"
+ARM64_PACKAGES = (
+    "agnhost cni_plugins containerd coredns flannel flannel_cni kube_network_policies kubernetes pause runc"
+)
 # The arguments of `python -m` that download or build each set of binaries.
 BINARIES = {
     "addons": "lab binaries --addons",
