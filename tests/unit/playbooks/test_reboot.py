@@ -88,7 +88,8 @@ class Connection(ConnectionBase):
             text = in_data.decode().replace("\\\\", "")
             name = next((ours or builtin for ours, builtin in MODULE.findall(text)), "unknown")
             words = " ".join([name, *dict.fromkeys(WORDS.findall(text))])
-            if assumed := re.search(r'"assume_healthy": \\["(.*?)"\\]', text):
+            assumed = re.search(r'"assume_healthy": \\["(.*?)"\\]', text)
+            if assumed and words == "etcd_quorum restart":
                 words += " after " + " ".join(re.findall(r"\\w+", assumed[1]))
             self._log(host, words)
             found = results["modules"].get(f"{name} {host}", results["modules"].get(name, {"changed": False}))
