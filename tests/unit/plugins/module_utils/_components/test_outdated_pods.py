@@ -1,4 +1,4 @@
-"""Real processes play the shims: copies of sleep, in the folders that a host has."""
+"""Real processes play the shims: copies of cat, in the folders that a host has."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def shim(tmp_path, monkeypatch):
         path, bundle = tmp_path / program, tmp_path / f"bundle{len(processes)}"
         for folder in (path.parent, bundle):
             folder.mkdir(parents=True)
-        shutil.copy(shutil.which("sleep"), path)
+        shutil.copy(shutil.which("cat"), path)
         if ours:
             record.update(
                 dict.fromkeys(
@@ -38,15 +38,24 @@ def shim(tmp_path, monkeypatch):
         (bundle / "runtime").write_text(str(tmp_path / runtime) if "/" in runtime else runtime)
         (bundle / "config.json").write_text(json.dumps(config))
         environment = {"PATH": f"{path.parent}:{tmp_path}/runc/1.0"} if "/" not in runtime else {"PATH": "/usr/bin"}
-        processes.append(
-            subprocess.Popen(["sleep", "600"], executable=path, cwd=bundle, env=environment if SHIM in program else {})
+        process = subprocess.Popen(
+            ["cat"],
+            executable=path,
+            cwd=bundle,
+            env=environment if SHIM in program else {},
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            bufsize=0,
         )
+        processes.append(process)
+        # Popen returns before the kernel has given the program its environment.
+        process.stdin.write(b"ready\n")
+        assert process.stdout.readline() == b"ready\n"
         return path
 
     yield start
     for process in processes:
-        process.kill()
-        process.wait()
+        process.communicate()
 
 
 @pytest.mark.parametrize(
@@ -86,7 +95,7 @@ def test_reasons(shim, program, options, expected):
 
 
 @pytest.mark.parametrize(
-    ("by", "expected"), [("sleep", {}), ("true", {f"use a {SHIM} that was replaced since": ["shop/web"]})]
+    ("by", "expected"), [("cat", {}), ("true", {f"use a {SHIM} that was replaced since": ["shop/web"]})]
 )
 def test_shim_that_was_installed_again_counts_only_with_other_content(shim, by, expected):
     path = shim(f"containerd/2.1/{SHIM}", runtime="runc/1.1/runc")
