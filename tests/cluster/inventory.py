@@ -20,10 +20,13 @@ def link_inventory(inventory: Path, folder: Path, *, exclude: Collection[str] = 
 
 def inventory_with_groups(inventory: Path, folder: Path, groups: Mapping[str, list[str]]) -> Path:
     """Copy an inventory to a new folder, with other hosts in some of its groups."""
-    groups_in_file: dict[str, Any] = yaml.safe_load((inventory / "hosts.yml").read_text(encoding="utf-8"))
-    variables = {name: values for group in groups_in_file.values() for name, values in group["hosts"].items() if values}
-    new_groups = {**{name: list(group["hosts"]) for name, group in groups_in_file.items()}, **groups}
+    content: dict[str, Any] = yaml.safe_load((inventory / "hosts.yml").read_text(encoding="utf-8"))
+    variables = {
+        name: values for group in content.values() for name, values in group.get("hosts", {}).items() if values
+    }
+    members = {name: list(group["hosts"]) for name, group in content.items() if "hosts" in group}
+    for group, names in {**members, **groups}.items():
+        content.setdefault(group, {})["hosts"] = {name: variables.get(name) for name in names}
     link_inventory(inventory, folder, exclude=["hosts.yml"])
-    hosts = {group: {"hosts": {name: variables.get(name) for name in names}} for group, names in new_groups.items()}
-    (folder / "hosts.yml").write_text(yaml.safe_dump(hosts), encoding="utf-8")
+    (folder / "hosts.yml").write_text(yaml.safe_dump(content), encoding="utf-8")
     return folder

@@ -12,12 +12,11 @@ import sys
 from pathlib import Path
 
 import pytest
-import yaml
 
 from lab.inventory import listing_of
 from tests.cluster.etcd import all_voters, member_roles
 from tests.cluster.hosts import run_command
-from tests.cluster.inventory import link_inventory
+from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import ROOT, run_lab_command
 from tests.cluster.objects import CONFIG_MAPS, create_config_map
 from tests.cluster.playbook import assert_ok, run_playbook
@@ -44,16 +43,6 @@ def delete_snapshots(hosts):
     run_command(hosts[SURVIVOR], "find /var/lib/quorate -path '*/snapshots/*.db' -delete")
 
 
-def write_inventory_without_lost_masters(inventory, folder):
-    groups = yaml.safe_load((inventory / "hosts.yml").read_text(encoding="utf-8"))
-    for group in groups.values():
-        for name in LOST:
-            group.get("hosts", {}).pop(name, None)
-    shutil.rmtree(folder, ignore_errors=True)
-    link_inventory(inventory, folder, exclude=["hosts.yml"])
-    (folder / "hosts.yml").write_text(yaml.safe_dump(groups), encoding="utf-8")
-
-
 def run_conformance_tests(*options):
     """Return the exit code and the lines of the output."""
     command = [sys.executable, "-m", "lab", "conformance", f"--inventory={LAB}", f"--results={RESULTS}", *options]
@@ -68,7 +57,8 @@ def run_conformance_tests(*options):
 def test_cluster_is_recovered_from_one_survivor(inventory, final_inventory, api, etcdctl, kubectl):
     create_config_map(api, "before-the-loss")
     run_lab_command("kill", *LOST)
-    write_inventory_without_lost_masters(inventory, final_inventory)
+    shutil.rmtree(final_inventory, ignore_errors=True)
+    inventory_with_groups(inventory, final_inventory, {"masters": [SURVIVOR]})
 
     options = ("-e", "restore_from=members", "-e", "restore_confirmed=kubernetes")
     assert_ok(run_playbook("restore", *options, inventory=final_inventory))
