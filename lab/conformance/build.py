@@ -7,14 +7,13 @@ from __future__ import annotations
 
 import hashlib
 import shutil
-import tempfile
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from .. import golang, platform
 from ..paths import Cache
-from ..process import LabError, locked, run_long
+from ..process import LabError, build_once, run_long
 from ..programs import GO, OWN_MODULE, recipe
 from ..versions import LOCKS
 
@@ -76,12 +75,12 @@ class Build:
     def cached(self, name: str, *, inputs: str, make: Callable[[Path], object]) -> Path:
         """Unless the cache has this file for the same inputs, call `make` with a path in an empty folder."""
         path = self.cache.build / f"e2e-{self.version}" / hashlib.sha256(inputs.encode()).hexdigest()[:16] / name
-        with locked(path.with_name("lock"), purpose=f"building {name}"):
-            if not path.exists():
-                with tempfile.TemporaryDirectory(dir=self.cache.build, prefix="e2e-") as folder:
-                    make(Path(folder, name))
-                    Path(folder, name).replace(path)
-        return path
+
+        def build(folder: Path) -> Path:
+            make(folder / name)
+            return folder / name
+
+        return build_once(path, purpose=f"building {name}", build=build)
 
     def _copy_modules(self, folder: Path) -> None:
         pinned = LOCKS / "kubernetes" / self.version
