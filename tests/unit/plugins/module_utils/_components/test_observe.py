@@ -6,7 +6,6 @@ import dataclasses
 import json
 import os
 import socket
-import subprocess
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -21,7 +20,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._mo
     File,
     ReadinessChecks,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _processes
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _http, _processes
+from tests.processes import run_process
 
 Systemctl = Callable[..., None]
 
@@ -165,23 +165,17 @@ def test_facts_include_obsolete_files_without_a_record(tmp_path: Path, web: Comp
 
 
 @pytest.fixture
-def process() -> Iterator[subprocess.Popen[bytes]]:
-    with subprocess.Popen(["sleep", "60"], env={"QUORATE_INPUTS": "0123"}) as running:
-        assert _host.wait_until(
-            lambda: "QUORATE_INPUTS" in _processes.read_environment(running.pid), timeout=60, poll=0.01
-        )
+def pid() -> Iterator[int]:
+    with run_process(["cat"], {"QUORATE_INPUTS": "0123"}) as running:
         yield running
-        running.kill()
 
 
-def test_inputs_are_read_from_the_process_not_from_the_drop_in(
-    web: Component, systemctl: Systemctl, process: subprocess.Popen[bytes]
-) -> None:
-    systemctl(ActiveState="active", MainPID=process.pid, ActiveEnterTimestampMonotonic=monotonic_timestamp(-1000))
+def test_inputs_are_read_from_the_process_not_from_the_drop_in(web: Component, systemctl: Systemctl, pid: int) -> None:
+    systemctl(ActiveState="active", MainPID=pid, ActiveEnterTimestampMonotonic=monotonic_timestamp(-1000))
     Path(web.inputs_path).write_text(_model.build_inputs_file(web, "4567").content)
     unit = _observe.gather_facts(web, _files.DigestCache()).unit
     assert (unit.inputs, unit.process) == ("0123", True)
-    assert unit.started == pytest.approx(_processes.read_start_time(process.pid), abs=100)
+    assert unit.started == pytest.approx(_processes.read_start_time(pid), abs=100)
 
 
 @pytest.mark.parametrize(

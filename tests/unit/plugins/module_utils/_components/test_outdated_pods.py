@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import shutil
-import subprocess
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model as _network_model
+from tests.processes import run_process
 
 SHIM = "containerd-shim-runc-v2"
 VERSIONS = {"containerd": "2.1", "runc": "1.1", "crio": "1.1", "docker": "29.1"}
@@ -19,13 +20,13 @@ POD = {"annotations": {"io.kubernetes.cri.sandbox-namespace": "shop", "io.kubern
 
 @pytest.fixture
 def shim(tmp_path, monkeypatch):
-    record, processes = {}, []
+    record, pids, processes = {}, [], contextlib.ExitStack()
     monkeypatch.setattr(_artifacts_observe, "read_record", lambda: record)
     monkeypatch.setattr(_artifacts_observe, "DIGESTS", str(tmp_path / "digests.json"))
     monkeypatch.setattr(_network_model, "CNI_FILE", str(tmp_path / "10-flannel.conflist"))
 
     def start(program, *, runtime="", config=POD, ours=True):
-        path, bundle = tmp_path / program, tmp_path / f"bundle{len(processes)}"
+        path, bundle = tmp_path / program, tmp_path / f"bundle{len(pids)}"
         for folder in (path.parent, bundle):
             folder.mkdir(parents=True)
         shutil.copy(shutil.which("cat"), path)
@@ -38,24 +39,11 @@ def shim(tmp_path, monkeypatch):
         (bundle / "runtime").write_text(str(tmp_path / runtime) if "/" in runtime else runtime)
         (bundle / "config.json").write_text(json.dumps(config))
         environment = {"PATH": f"{path.parent}:{tmp_path}/runc/1.0"} if "/" not in runtime else {"PATH": "/usr/bin"}
-        process = subprocess.Popen(
-            ["cat"],
-            executable=path,
-            cwd=bundle,
-            env=environment if SHIM in program else {},
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            bufsize=0,
-        )
-        processes.append(process)
-        # Popen returns before the kernel has given the program its environment.
-        process.stdin.write(b"ready\n")
-        assert process.stdout.readline() == b"ready\n"
+        pids.append(processes.enter_context(run_process([path], environment if SHIM in program else {}, bundle)))
         return path
 
-    yield start
-    for process in processes:
-        process.communicate()
+    with processes:
+        yield start
 
 
 @pytest.mark.parametrize(

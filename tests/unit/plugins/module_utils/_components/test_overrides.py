@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shutil
-import subprocess
 import time
 
 import pytest
@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _processes
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _toml, _unit_arguments
+from tests.processes import run_process
 
 SECRET = "correct-horse-battery"
 COMMAND = f"[Service]\nExecStart=\nExecStart=/usr/bin/other --token={SECRET}\n"
@@ -253,25 +254,18 @@ def test_command_that_only_systemd_knows_is_not_compared(value):
 @pytest.fixture
 def start(put, tmp_path, monkeypatch):
     """Start the program of a component, whose unit has one flag and one variable."""
-    processes, record = [], {}
+    processes, record = contextlib.ExitStack(), {}
     monkeypatch.setattr(_artifacts_observe, "read_record", lambda: record)
     monkeypatch.setattr(_overrides, "MIN_PROCESS_AGE", -1)
 
     def process(name, *flags, written="--v=1", **environment):
         record[program := shutil.copy(shutil.which("sh"), str(tmp_path / name))] = "0755"
         put({f"etc/{name}.service": f'[Service]\nEnvironment=NODE=a\nExecStart={program} -c "read line" {written}\n'})
-        processes.append(
-            subprocess.Popen(
-                [program, "-c", "read line", *flags], stdin=subprocess.PIPE, env={"NODE": "a", **environment}
-            )
-        )
-        while not _processes.read_environment(processes[-1].pid):
-            time.sleep(0.01)
-        return processes[-1].pid
+        command = [program, "-c", "read line", *flags]
+        return processes.enter_context(run_process(command, {"NODE": "a", **environment}))
 
-    yield process
-    for one in processes:
-        one.communicate(b"\n")
+    with processes:
+        yield process
 
 
 def deviations(tmp_path, pid):

@@ -6,37 +6,23 @@ import os
 import shutil
 import subprocess
 import time
-from collections.abc import Iterator
 from pathlib import Path
 
-import pytest
-
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _processes
-
-
-@pytest.fixture
-def process(tmp_path: Path) -> Iterator[subprocess.Popen[bytes]]:
-    """A process whose name contains the separators of /proc/PID/stat."""
-    program = tmp_path / "a) b (c"
-    shutil.copy(shutil.which("sleep") or "", program)
-    with subprocess.Popen([str(program), "60"], env={"QUORATE_INPUTS": "abc=d", "EMPTY": ""}) as running:
-        yield running
-        running.kill()
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
+from tests.processes import run_process
 
 
-def test_environment_of_a_process(process: subprocess.Popen[bytes]) -> None:
-    # Between fork and exec, a process has the environment of its parent.
-    assert _host.wait_until(
-        lambda: _processes.read_environment(process.pid) == {"QUORATE_INPUTS": "abc=d", "EMPTY": ""},
-        timeout=60,
-        poll=0.01,
-    )
+def test_environment_of_a_process() -> None:
+    environment = {"QUORATE_INPUTS": "abc=d", "EMPTY": ""}
+    with run_process(["cat"], environment) as pid:
+        assert _processes.read_environment(pid) == environment
 
 
-def test_start_time_of_a_process() -> None:
+def test_start_time_of_a_process_whose_name_has_the_separators_of_stat(tmp_path: Path) -> None:
+    program = shutil.copy(shutil.which("cat"), tmp_path / "a) b (c")
     before = time.time()
-    with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as running:
-        started = _processes.read_start_time(running.pid)
+    with run_process([program], {}) as pid:
+        started = _processes.read_start_time(pid)
     assert started is not None
     # The kernel counts in ticks.
     assert before - 1 <= started <= time.time()
