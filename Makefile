@@ -192,7 +192,7 @@ test-packages: check-test-machine venv ## install the Debian packages that the l
 .PHONY: common-binaries
 common-binaries: test-packages ## download or build the binaries that all scenarios may use
 	@$(LAB) binaries --etcd $(TESTED_ETCD)
-	$(LAB) binaries --only agnhost $(LOG_SHIPPER)
+	$(LAB) binaries --only agnhost
 
 .PHONY: tested-binaries
 tested-binaries: common-binaries ## download or build the binaries for all tests

@@ -54,6 +54,7 @@ company:
 
 external:
   tier: long
+  binaries: [otelcol_contrib]
   setup: [upgrade]
 
 heal:
@@ -73,7 +74,7 @@ members:
 distributions:
   tier: long
   setup: [firewall]
-  binaries: [metrics_server]
+  binaries: [metrics_server, otelcol_contrib]
   former_names: [one_master]
 
 runtimes:
