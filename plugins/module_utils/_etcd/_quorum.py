@@ -146,7 +146,7 @@ def may_remove(peers: Sequence[Peer], name: str, *, force: bool = False) -> Quor
     elif counts.voters == 2 and not force:
         reason = (
             f"{health}, and if the other one fails during the change, etcd has no quorum. "
-            "Add a member first, or force it"
+            "Add a member first, or force it: run the playbook remove with -e remove_force=true"
         )
     else:
         explanation = (

@@ -111,7 +111,7 @@ def test_plan(hosts: str, members: str, state: ClusterState, expected: str) -> N
             "m2 m3",
             "",
             cluster_state({"m2": MASTER, "m3": MASTER}),
-            "fails during the change",
+            "remove_force=true",
             id="one of two members would remain",
         ),
     ],
