@@ -1,4 +1,4 @@
-"""Move etcd from the masters to other hosts and back, while clients use the cluster.
+"""Move etcd from the masters to other hosts and back, while clients use the cluster. In the end, the only master moves.
 
 Each test continues from the state that the previous one left.
 """
@@ -22,10 +22,12 @@ from tests.cluster.hosts import run_command, run_parallel, run_script
 from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.workload import is_ready
 
 pytestmark = pytest.mark.release
 
 MASTERS, ETCD_HOSTS = ["m1", "m2"], ["w1", "e2", "e3"]
+FORCE = "--extra-vars=remove_force=true"
 Probing = Callable[..., AbstractContextManager[object]]
 
 
@@ -188,3 +190,37 @@ def test_removed_master_has_no_leftovers(
     assert {process["program"] for process in run_script(hosts["m2"], "processes")}.isdisjoint(
         {"kubelet", "kube-apiserver", "containerd", "haproxy"}
     )
+
+
+def test_only_master_moves_to_new_hardware(
+    inventory: Path,
+    final_inventory: Path,
+    tmp_path: Path,
+    api: Api,
+    addresses: Mapping[str, str],
+    etcdctl: Callable[..., str],
+) -> None:
+    def write_inventory(folder: Path, *, masters: list[str], etcd: list[str]) -> Path:
+        groups = {"masters": masters, "etcd": etcd, "etcd_spares": [], "workers": ["w1"]}
+        return inventory_with_groups(inventory, folder, groups)
+
+    three = write_inventory(tmp_path / "three", masters=["m1"], etcd=["m1", "w1", "e2"])
+    assert_ok(run_playbook("remove", "--extra-vars=remove_members=w1,e2", FORCE, inventory=three))
+    old_cluster_id = cluster_id(etcdctl, "m1")
+    assert member_roles(etcdctl, "m1") == all_voters(["m1"])
+
+    both = write_inventory(tmp_path / "both", masters=["m1", "e3"], etcd=["m1", "e3"])
+    assert_ok(run_playbook("site", "--extra-vars=cluster_allow_even_etcd=true", inventory=both))
+    refused_run = run_playbook("remove", "--extra-vars=remove_hosts=m1", inventory=both)
+    assert refused_run.code != 0
+    assert "remove_force" in refused_run.flat_output, refused_run.last_lines
+    assert member_roles(etcdctl, "m1") == all_voters(["m1", "e3"])
+    assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=m1", FORCE, inventory=both))
+
+    moved = write_inventory(final_inventory, masters=["e3"], etcd=["e3"])
+    assert_ok(run_playbook("site", inventory=moved))
+    assert_ok(run_playbook("status", "--extra-vars=status_wait=120", inventory=moved))
+    assert member_roles(etcdctl, "e3") == all_voters(["e3"])
+    assert cluster_id(etcdctl, "e3") == old_cluster_id
+    nodes = api.at_server(f"https://{addresses['e3']}:{api.port}").get("/api/v1/nodes")["items"]
+    assert {node["metadata"]["name"]: is_ready(node) for node in nodes} == {"e3": True, "w1": True}

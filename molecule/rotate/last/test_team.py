@@ -282,3 +282,10 @@ def test_cluster_comes_back_from_the_bucket(anna, bert, api, bucket):
     assert_ok(bert.use(bucket).job("restore", restore_snapshot="latest", restore_confirmed="kubernetes"))
     assert base64.b64decode(api.request(f"{SECRETS}/survivor").data["data"]["word"]) == b"kept"
     assert "no backup" not in assert_ok(bert.job("status", status_wait=120)).output
+
+
+def test_backups_go_on_in_new_storage_without_the_old_files(anna, bucket):
+    assert_ok(anna.use(bucket).run("backup"))
+    anna.use({**bucket, "cluster_remote": "backups/new"})
+    assert_ok(anna.run("backup"))
+    assert "The drill has passed." in assert_ok(anna.job("drill")).output
