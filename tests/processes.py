@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import contextlib
 import subprocess
-import time
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 
 
 @contextlib.contextmanager
@@ -16,9 +17,7 @@ def run_process(
     """Run a command that waits for its input, and yield its PID once /proc shows its arguments and environment."""
     with subprocess.Popen(command, env=environment, cwd=directory, stdin=subprocess.PIPE) as process:
         # Popen returns before the kernel has given them to the program.
-        while not _is_visible(process.pid, environment):
-            assert process.poll() is None, f"{command} has ended"
-            time.sleep(0.01)
+        assert _host.wait_until(lambda: _is_visible(process.pid, environment), timeout=60, poll=0.01), command
         yield process.pid
 
 

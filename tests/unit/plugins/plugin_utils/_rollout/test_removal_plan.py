@@ -111,8 +111,15 @@ def test_plan(hosts: str, members: str, state: ClusterState, expected: str) -> N
             "m2 m3",
             "",
             cluster_state({"m2": MASTER, "m3": MASTER}),
-            "remove_force=true",
+            "fails during the change",
             id="one of two members would remain",
+        ),
+        pytest.param(
+            "m2 m3",
+            "",
+            cluster_state({"m2": MASTER, "m3": MASTER}),
+            "remove_force=true",
+            id="refusal names the variable that forces it",
         ),
     ],
 )
