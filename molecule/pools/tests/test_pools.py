@@ -20,13 +20,13 @@ from lab.podman import Lab
 from lab.versions import NEWEST
 from tests.cluster.hosts import run_command
 from tests.cluster.inventory import link_inventory
-from tests.cluster.lab_command import ROOT
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.pools import Pools
 from tests.cluster.secrets import secrets_in_text
 from tests.cluster.stolen_token import MERGE, Machine, StolenTokenTests, Target
 from tests.cluster.wait import wait_until, wait_until_empty
 from tests.cluster.workload import NAMESPACE, Workload
+from tests.manual.reader import blocks
 
 NETWORK = "192.168.77"
 KUBELET = "/etc/kubernetes/kubelet/config.yaml"
@@ -75,11 +75,6 @@ def workload_on(site, kubectl, find_program):
         )
 
     return on
-
-
-def find_ban_command():
-    page = (ROOT / "docs/security.md").read_text(encoding="utf-8")
-    return re.search(r"^echo .* >> inventory/expelled_hosts.txt$", page, re.MULTILINE)[0]
 
 
 def assert_pods_talk(workload):
@@ -278,7 +273,8 @@ def test_compromised_node_is_expelled_and_its_token_replaced(site):
 def test_name_without_a_node_is_banned_by_hand(site):
     join = site.join_file()
     thief = Machine(Target(site.api, join["ca"], {"web": join["token"]}, NETWORK, ("m1", "")), "web-9")
-    command = find_ban_command().replace("w2", "web-9").replace("inventory/", "")
+    [ban] = blocks("ban")
+    command = ban.text.replace("w2", "web-9").replace("inventory/", "")
     subprocess.run(["sh", "-c", command], cwd=site.folder, check=True)
     assert_ok(site.run("site"))
     assert "expelled" in thief.ask()
