@@ -15,8 +15,8 @@ from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_af
 
 pytestmark = pytest.mark.long
 
-# In these folders, programs create files with random names.
-RANDOM_NAMES = ("/var/lib/kubelet/", "/var/lib/etcd/", "/var/lib/cni/")
+# In these folders, programs create files with random names. The history has such a file for each run.
+RANDOM_NAMES = ("/var/lib/kubelet/", "/var/lib/etcd/", "/var/lib/cni/", "/var/lib/quorate/history/")
 
 
 def file_attributes(host: Host) -> dict[str, dict[str, Any]]:
