@@ -1,4 +1,4 @@
-"""The names that the product has: variables, playbooks, plugins, units and targets of make."""
+"""The names that the product has: variables, playbooks, plugins, scenarios, units and targets of make."""
 
 from __future__ import annotations
 
@@ -55,6 +55,11 @@ def playbooks() -> frozenset[str]:
 
 
 @cache
+def scenarios() -> frozenset[str]:
+    return frozenset(path.parent.name for path in ROOT.glob("molecule/*/molecule.yml"))
+
+
+@cache
 def units() -> frozenset[str]:
     """Components, other services with a template, and the timers of the control node."""
     templates = [path.name.partition(".")[0] for path in ROOT.glob("roles/*/templates/*.service.j2")]
@@ -77,7 +82,8 @@ def unknown_variables(page: Path) -> set[str]:
         if block.language == "yaml":
             named.update(re.findall(r"^ *([a-z]+_[a-z0-9_]+):", block.text, re.MULTILINE))
     ours = {name for name in named if name.startswith(tuple(f"{role.name}_" for role in ROLES))}
-    return ours - variables() - plugins() - playbooks() - set(_component_table.build_artifact_table()) - NO_VARIABLES
+    artifacts = set(_component_table.build_artifact_table())
+    return ours - variables() - plugins() - playbooks() - scenarios() - artifacts - NO_VARIABLES
 
 
 def unknown_content(page: Path) -> set[str]:
