@@ -234,6 +234,8 @@ def test_encryption_can_be_changed_without_a_failed_request(
             )
         )
 
+    # The probes of the earlier tests have left thousands of ConfigMaps, which would be rewritten twice.
+    etcdctl("m1", "del", "--prefix", "/registry/configmaps/default/w1-")
     with available(connect(inventory / "admin.kubeconfig")):
         apply(masters_encryption=False)
         assert encryption_keys_in_use(etcdctl, "m1") == set()
