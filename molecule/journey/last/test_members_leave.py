@@ -6,6 +6,7 @@ from tests.cluster.etcd import (
     all_voters,
     member_roles,
 )
+from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.objects import has_event, new_event
 from tests.cluster.playbook import assert_ok
@@ -24,7 +25,9 @@ def test_removed_member_leaves(play, api, hosts, eventsctl):
     assert has_event(eventsctl, new_event(api))
 
 
-def test_expelled_node_loses_its_user_of_etcd(play, etcdctl):
+def test_expelled_node_loses_its_user_of_etcd(play, etcdctl, inventory, final_inventory):
     before = set(etcdctl("m1", "user", "list").split())
     assert_ok(play("remove", "--limit=!m3", remove_hosts="m2", remove_compromised=True))
     assert before - set(etcdctl("m1", "user", "list").split()) == {"flannel-m2"}
+    # Playbooks refuse an inventory with an expelled host, and the search for secrets still has to run diagnose.
+    inventory_with_groups(inventory, final_inventory, {"masters": ["m1"], "etcd": ["m1", "e4"], "etcd_spares": []})
