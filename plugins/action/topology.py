@@ -537,10 +537,11 @@ def _check_inventory(state: _CheckState) -> None:
     state.problems += _topology.find_problems(inventory)
     state.problems += _flag_checks.find_problems(inventory)
     state.problems += _cloud_names.find_problems(inventory)
-    # Only site and upgrade have a name, and only they add hosts. A cluster that already has a host with such a
-    # problem still needs the other playbooks.
+    # Only site and upgrade have a name, and only they add hosts. A cluster that already has such a problem
+    # still needs the other playbooks.
     if state.playbook.name:
         state.problems += _host_values.find_problems(inventory)
+        state.problems += _group_checks.check_member_count(inventory)
     extra_names = _ansible.get_extra_variable_names(state.task_vars["hostvars"])
     state.problems += _runtime_rebuild.check(state.variables.values(), nodes=inventory.nodes, extra=extra_names)
     state.problems += _trial_checks.check_variable(inventory, upgrades=state.playbook.upgrades, extra=extra_names)

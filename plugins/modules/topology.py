@@ -69,7 +69,9 @@ options:
     default: {}
     suboptions:
       name:
-        description: Its name in plan files. Without one it has no plan files.
+        description:
+          - Its name in plan files. Without one it has no plan files.
+          - Only a playbook with a name adds hosts, so only it is refused for an even number of etcd members.
         type: str
         default: ""
       drains:

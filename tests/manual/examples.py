@@ -123,13 +123,10 @@ class Checker:
 
     def _inventory(self, block: Block, command: dict[str, Any]) -> list[str]:
         """Check the inventory as this parsed command of ansible-playbook does."""
-        playbooks = command.get("args", [])
+        [first, *_others] = command.get("args") or ["site"]
+        playbook = first.removeprefix("quorate.kubernetes.")
         extra = command.get("extra_vars", [])
-        if "quorate.kubernetes.remove" in playbooks:
-            # It accepts an even number of etcd members, because it first puts the hosts that leave into a group.
-            extra = [*extra, "cluster_allow_even_etcd=true"]
-        upgrades = "quorate.kubernetes.upgrade" in playbooks
-        answer = self._ask("inventory", self._files(block), sources=[HOSTS], extra_vars=extra, upgrades=upgrades)
+        answer = self._ask("inventory", self._files(block), sources=[HOSTS], extra_vars=extra, playbook=playbook)
         return answer["problems"]
 
     def _yaml(self, block: Block) -> Iterator[str]:

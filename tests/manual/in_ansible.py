@@ -52,7 +52,7 @@ def options(words: list[str]) -> dict[str, Any]:
     return {"problems": [], **{name: parsed.get(name) or [] for name in ("args", "inventory", "extra_vars")}}
 
 
-def inventory(sources: list[str], extra_vars: list[str], upgrades: bool = False) -> dict[str, Any]:
+def inventory(sources: list[str], extra_vars: list[str], playbook: str = "site") -> dict[str, Any]:
     """The check with which each playbook begins. Warnings count as problems, except the one that an example asks for with cluster_accept_unsupported."""
     loader = DataLoader()
     hosts = InventoryManager(loader=loader, sources=[os.path.abspath(source) for source in sources])
@@ -64,7 +64,8 @@ def inventory(sources: list[str], extra_vars: list[str], upgrades: bool = False)
         else:
             variables.extra_vars.update(loader.load(given) if given.startswith("{") else parse_kv(given))
     HostVars(inventory=hosts, variable_manager=variables, loader=loader)
-    arguments = {"lock": False, "playbook": {"upgrades": upgrades}}
+    name = playbook if playbook in ("site", "upgrade") else ""
+    arguments = {"lock": False, "playbook": {"name": name, "upgrades": playbook == "upgrade"}}
     data = {"hosts": "all", "gather_facts": False, "tasks": [{"quorate.kubernetes.topology": arguments}]}
     play = Play.load(data, variable_manager=variables, loader=loader)
     task = play.tasks[0].block[0]

@@ -116,7 +116,7 @@ def test_unusable_address_is_refused(inventory, address, words):
 
 @pytest.mark.release
 def test_master_leaves_and_joins(api, inventory, node_names):
-    assert_ok(run_playbook("remove", "-eremove_hosts=m3", "-ecluster_allow_even_etcd=true", inventory=inventory))
+    assert_ok(run_playbook("remove", "-eremove_hosts=m3", inventory=inventory))
     wait_until_ready(api)
     assert_ok(run_playbook("site", inventory=inventory))
     assert len(api.get("/api/v1/nodes")["items"]) == len(node_names)

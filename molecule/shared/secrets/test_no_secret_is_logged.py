@@ -89,7 +89,7 @@ def test_diagnosis_has_no_secret(
     settings = json.dumps({"diagnose_hosts": names, "diagnose_directory": str(tmp_path)})
     run = run_playbook("diagnose", f"--extra-vars={settings}", inventory=current)
     if "No host has been contacted" in run.flat_output and "diagnose_" not in run.flat_output:
-        pytest.skip("the scenario has left an inventory that every playbook refuses")
+        pytest.skip(f"the scenario has left an inventory that every playbook refuses:\n{run.last_lines}")
     assert_ok(run)
     folder = unpack(tmp_path)
     assert list(folder.glob("hosts/*/units.txt")), run.last_lines

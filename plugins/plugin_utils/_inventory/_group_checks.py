@@ -40,7 +40,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
         return
     yield from _check_membership(inventory)
     yield from _check_group_spelling(inventory)
-    yield from _check_member_count(inventory)
+    yield from _check_a_member_remains(inventory)
     yield from _check_spare_settings(inventory)
     yield from _check_cluster_wide_variables(inventory)
 
@@ -187,16 +187,19 @@ def _check_group_spelling(inventory: Inventory) -> Iterator[Problem]:
             )
 
 
-def _check_member_count(inventory: Inventory) -> Iterator[Problem]:
-    count = len(inventory.etcd)
-    if inventory.members and not count:
+def _check_a_member_remains(inventory: Inventory) -> Iterator[Problem]:
+    if inventory.members and not inventory.etcd:
         yield Problem(
             place="group etcd",
             what="no member would remain, and all data of the cluster would be lost",
             remedy="Keep at least one, add others first, or remove the whole cluster with the playbook reset",
         )
-    # While members are being removed, an even number cannot be avoided.
-    if count % 2 or not count or inventory.leaving or inventory.get_setting("cluster_allow_even_etcd"):
+
+
+def check_member_count(inventory: Inventory) -> Iterator[Problem]:
+    """Report an even number of etcd members."""
+    count = len(inventory.etcd)
+    if count % 2 or not count or inventory.get_setting("cluster_allow_even_etcd"):
         return
     if inventory.group("etcd"):
         place = "group etcd"

@@ -147,7 +147,7 @@ argument_specs:
         type: path
         default: /opt/quorate
       cluster_allow_even_etcd:
-        description: Whether an even number of etcd members is accepted.
+        description: Whether C(site) and C(upgrade) accept an even number of etcd members.
         type: bool
         default: false
       cluster_hooks:

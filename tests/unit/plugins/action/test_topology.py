@@ -203,7 +203,7 @@ def test_all_problems_are_reported(playbook: Playbook) -> None:
         "etcd": {"hosts": {"m1": {}, "e\n2": {"ansible_host": "e2.example.com"}}},
     }
     assert_refused(
-        playbook.run(wrong),
+        playbook.run(wrong, playbook="- import_playbook: quorate.kubernetes.site"),
         r'all hosts: cluster_version "1.99.0": Kubernetes 1.99 is not known; known are 1.35',
         r"all hosts: cluster_nmae is not a variable of quorate.kubernetes",
         r'all hosts: cluster_api_port is \["6443"\], but a whole number is needed',
@@ -357,6 +357,19 @@ def test_artifacts_directory_is_needed_only_by_playbooks_that_install(
     run = playbook.run({**GOOD, "all": {"vars": wrong}}, playbook=play)
     if refused:
         assert_refused(run, 'all hosts: artifacts_directory "/nonexistent" is not a directory on the control node')
+    else:
+        assert run.connected, run.output
+
+
+@pytest.mark.parametrize(
+    ("name", "refused"), [("site", True), ("upgrade", True), ("backup", False), ("status", False), ("diagnose", False)]
+)
+def test_even_number_of_members_stops_only_playbooks_that_add_hosts(playbook, name, refused):
+    """A cluster has two members after `remove` of a dead master, and needs its backups more than ever."""
+    play = f"- {{name: Do it, import_playbook: quorate.kubernetes.{name}}}"
+    run = playbook.run({**GOOD, "masters": hosts("m1", "m2")}, playbook=play)
+    if refused:
+        assert_refused(run, "group masters: 2 etcd members")
     else:
         assert run.connected, run.output
 

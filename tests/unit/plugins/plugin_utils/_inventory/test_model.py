@@ -88,16 +88,6 @@ def test_inventory_without_problems(groups: dict[str, str]) -> None:
             id="last etcd member leaving",
         ),
         pytest.param(
-            {"masters": "a b", "workers": "c"},
-            [r"group masters: 2 etcd members \(the masters"],
-            id="two masters, stacked",
-        ),
-        pytest.param(
-            {"masters": "a", "workers": "c", "etcd": "d e f g"},
-            [r"group etcd: 4 etcd members tolerate the loss of 1. So does a cluster of 3"],
-            id="four etcd",
-        ),
-        pytest.param(
             {"master": "a b c", "workers": "c"},
             [
                 "group masters: there is no host in it",
@@ -134,9 +124,29 @@ def test_groups(groups: dict[str, str], expected: list[str]) -> None:
     assert [pattern for pattern, problem in zip(expected, problems) if not re.match(pattern, problem)] == []
 
 
+@pytest.mark.parametrize(
+    ("groups", "expected"),
+    [
+        ({"masters": "a b"}, "group masters: 2 etcd members (the masters"),
+        (
+            {"masters": "a", "etcd": "d e f g"},
+            "group etcd: 4 etcd members tolerate the loss of 1. So does a cluster of 3",
+        ),
+    ],
+)
+def test_even_number_of_etcd_members_is_a_problem(groups, expected):
+    [problem] = _group_checks.check_member_count(inventory(groups))
+    assert f"{problem.place}: {problem.what}".startswith(expected)
+
+
+def test_even_number_of_masters_is_no_problem_with_external_etcd():
+    assert list(_group_checks.check_member_count(inventory({"masters": "a b", "etcd": "c d e"}))) == []
+
+
 def test_even_number_of_etcd_members_can_be_accepted() -> None:
     accepted = {"cluster_allow_even_etcd": True}
-    assert problems_of(inventory({"masters": "a b", "workers": "a"}, a=accepted, b=accepted)) == []
+    cluster = inventory({"masters": "a b", "workers": "a"}, a=accepted, b=accepted)
+    assert list(_group_checks.check_member_count(cluster)) == []
 
 
 @pytest.mark.parametrize(
