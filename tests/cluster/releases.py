@@ -10,7 +10,7 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab import paths, platform, versions
+from lab import engine, paths, platform, versions
 
 from .environments import ansible_environment
 from .lab_command import ROOT
@@ -75,8 +75,13 @@ class Release:
             if name not in NOT_INSTALLED
             and not (paths.cache().artifacts / name / version / platform.architecture()).is_dir()
         ]
-        if missing:
-            subprocess.run([sys.executable, "-m", "lab", "binaries", "--only", *missing], cwd=self.folder, check=True)
+        if not missing:
+            return
+        # The first two releases copy the runc of this machine, which the lab of today unpacks but does not install.
+        runc_directory = os.path.dirname(engine.find_runtime())
+        search_path = os.pathsep.join(filter(None, [os.environ["PATH"], runc_directory]))
+        command = [sys.executable, "-m", "lab", "binaries", "--only", *missing]
+        subprocess.run(command, cwd=self.folder, env={**os.environ, "PATH": search_path}, check=True)
 
     def coredns_template(self) -> Path:
         """A copy of the template of CoreDNS that keeps the capability which its official image needs. The first release dropped it."""
