@@ -481,7 +481,8 @@ def test_uploads_need_snapshots() -> None:
 
 
 def test_all_problems_are_reported() -> None:
-    cluster = inventory({"masters": ["m1", "m2"]}, cluster_version="1.99.0", cluster_domain="-", cluster_api_port=70000)
+    groups = {"masters": ["m1"], "leaving_etcd": ["m1"]}
+    cluster = inventory(groups, cluster_version="1.99.0", cluster_domain="-", cluster_api_port=70000)
     assert len(list(_topology.find_problems(cluster))) == 5
 
 
