@@ -102,7 +102,7 @@ def parse_sources(targets: str, *, suite: str) -> list[str]:
 
 def _list_mirrors(uri: str) -> list[str]:
     """The URLs behind a source. Cloud images name a file with a list of them."""
-    scheme, _, path = uri.partition(":")
+    scheme, _colon, path = uri.partition(":")
     text = Path(path).read_text(encoding="utf-8") if scheme == "mirror+file" else uri
     return re.findall(r"^https?://\S+", text, re.MULTILINE)
 

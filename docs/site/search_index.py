@@ -25,9 +25,13 @@ def passages(node: nodes.Element) -> Iterator[str]:
             yield from passages(child)
 
 
+def find_weight(page: str) -> float:
+    return next(weight for prefix, weight in WEIGHTS.items() if page.startswith(prefix))
+
+
 def sections(app: Sphinx) -> Iterator[dict[str, Any]]:
     for page in sorted(app.env.found_docs):
-        weight = next(weight for prefix, weight in WEIGHTS.items() if page.startswith(prefix))
+        weight = find_weight(page)
         for number, section in enumerate(app.env.get_doctree(page).findall(nodes.section)):
             yield {
                 "url": f"{page}.html#{section['ids'][0]}" if number else f"{page}.html",

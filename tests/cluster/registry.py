@@ -6,7 +6,7 @@ import contextlib
 import re
 import subprocess
 import threading
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -93,6 +93,13 @@ def run_registry(folder: Path, *, login: bool = True) -> Iterator[Registry]:
             process.terminate()
 
 
+def _read_address(log: Iterable[str]) -> str:
+    for line in log:
+        if found := re.search(r"listening on (127\.0\.0\.1:\d+)", line):
+            return found[1]
+    raise AssertionError("docker-registry ended before it listened")
+
+
 @contextlib.contextmanager
 def run_empty_registry(folder: Path) -> Iterator[str]:
     """Run a registry on loopback, without TLS and without a login. Yields its address."""
@@ -109,9 +116,7 @@ def run_empty_registry(folder: Path) -> Iterator[str]:
         ["docker-registry", "serve", folder / "config.yml"], stderr=subprocess.PIPE, text=True
     ) as process:
         try:
-            address = next(
-                found[1] for line in process.stderr if (found := re.search(r"listening on (127\.0\.0\.1:\d+)", line))
-            )
+            address = _read_address(process.stderr)
             threading.Thread(target=process.stderr.read, daemon=True).start()
             yield address
         finally:

@@ -32,7 +32,7 @@ def traffic(clients: Mapping[str, Api], *, service: str, source: str) -> Iterato
         service: the name of a Service of agnhost in the namespace default.
         source: the address of the node that asks DNS and the Service.
     """
-    api = next(iter(clients.values()))
+    api, *_others = clients.values()
     address = api.get(f"/api/v1/namespaces/default/services/{service}")["spec"]["clusterIP"]
     script = (SCRIPTS / "traffic.py").read_text(encoding="utf-8")
     command = shlex.join(["python3", "-c", script, dns_address(api), f"{service}.default.svc.cluster.local", address])
@@ -54,7 +54,7 @@ def traffic(clients: Mapping[str, Api], *, service: str, source: str) -> Iterato
         # The search for lost writes has one attempt, so the load balancer has to know by then which servers the block has left broken.
         wait_until(
             "ten reads in a row",
-            lambda: all(api.request(READ_OBJECT, timeout=3).status == 200 for _ in range(10)),
+            lambda: all(api.request(READ_OBJECT, timeout=3).status == 200 for _time in range(10)),
             within=60,
         )
         # A gap counts only when it has ended.

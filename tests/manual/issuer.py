@@ -106,11 +106,12 @@ def run_issuer(
 ) -> Iterator[None]:
     """Run the provider during the block. `users` has the groups of each user."""
     (directory / "none").mkdir(parents=True)
-    with contextlib.closing(sqlite3.connect(directory / "glewlwyd.db")) as database, database:
+    with contextlib.closing(sqlite3.connect(directory / "glewlwyd.db")) as database:
         database.executescript(SCHEMA.read_text(encoding="utf-8"))
         groups = {"multiple": True, "read": True, "write": True}
         parameters = {"use-glewlwyd-connection": True, "data-format": {"groups": groups}}
         database.execute("UPDATE g_user_module_instance SET gumi_parameters = ?", [json.dumps(parameters)])
+        database.commit()
     configuration = directory / "glewlwyd.conf"
     text = CONFIGURATION.format(directory=directory, address=address, port=port, certificate=certificate, key=key)
     configuration.write_text(text, encoding="utf-8")

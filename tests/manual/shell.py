@@ -25,7 +25,7 @@ def commands(script: str) -> Iterator[list[str]]:
     found = iter([*WORD.findall(script), "\n"])
     for word in found:
         if re.fullmatch(r"\d*[<>]+&?", word):
-            next(found)
+            next(found, None)
         elif word[0] in ";&|()\n":
             yield from _unwrapped(words)
             words = []

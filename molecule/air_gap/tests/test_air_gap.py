@@ -132,12 +132,11 @@ def applications(reader):
 def logbook(hosts):
     """The pods that have had the volume, as the control node reads them at the LoadBalancer address."""
     script = f"import http.client as h; c = h.HTTPConnection('{ADDRESS}', timeout=3); c.request('GET', '/pods'); print(c.getresponse().read().decode())"
-    return wait_until(
-        f"an answer at {ADDRESS}",
-        lambda: hosts["control"].run("python3 -c %s", script).stdout.split(),
-        within=120,
-        every=1,
-    )
+
+    def read_pods():
+        return hosts["control"].run("python3 -c %s", script).stdout.split()
+
+    return wait_until(f"an answer at {ADDRESS}", read_pods, within=120, every=1)
 
 
 def assert_untouched(hosts, at_first):

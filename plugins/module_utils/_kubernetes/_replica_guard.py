@@ -75,10 +75,8 @@ class ReplicaGuard:
             yield Verdict()
             return
         with _take_turn(workload["metadata"]["uid"]) as has_turn:
-            if has_turn:
-                yield self._judge(name, workload, uid=pod["metadata"]["uid"])
-            else:
-                yield Verdict(hold=f"another drain works on {name}")
+            held = Verdict(hold=f"another drain works on {name}")
+            yield self._judge(name, workload, uid=pod["metadata"]["uid"]) if has_turn else held
 
     def _read_workload(self, name: _replicas.Workload) -> KubernetesObject | None:
         """Return a workload, unless its pods are to end anyway."""

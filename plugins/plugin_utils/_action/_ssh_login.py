@@ -98,7 +98,7 @@ class Login:
         """Return the values that ssh would use, including those of its configuration files. This does not connect."""
         settings: dict[str, list[str]] = {}
         for line in _run_tool("ssh", "-G", *self._list_arguments()).stdout.splitlines():
-            name, _, value = line.partition(" ")
+            name, _space, value = line.partition(" ")
             settings.setdefault(name, []).append(value)
         return settings
 

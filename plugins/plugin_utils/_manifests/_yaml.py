@@ -223,19 +223,19 @@ class _Builder:
 
     def _build_sequence(self, path: KeyPath) -> list[Any]:
         items: list[Any] = []
-        while type(self._read_event()) is not yaml.SequenceEndEvent:
+        while not isinstance(self._read_event(), yaml.SequenceEndEvent):
             items.append(self._build_value((*path, len(items))))
         return items
 
     def _build_mapping(self, path: KeyPath) -> dict[str, Any]:
         """Build a mapping. Of equal keys the last one wins. That also holds for those that a merge brings."""
         mapping: dict[str, Any] = {}
-        while type(self._read_event()) is not yaml.MappingEndEvent:
+        while not isinstance(self._read_event(), yaml.MappingEndEvent):
             event = self._event
             key = _scalars.convert_to_key(self._build_node((*path, "")))
             if (
                 key == "<<"
-                and type(event) is yaml.ScalarEvent
+                and isinstance(event, yaml.ScalarEvent)
                 and (event.implicit[0] or event.tag == f"{_scalars.STANDARD_TAG_PREFIX}merge")
             ):
                 mapping.update(self._build_merge((*path, key)))
@@ -248,7 +248,7 @@ class _Builder:
 
     def _build_merge(self, path: KeyPath) -> dict[str, Any]:
         """Return the entries that a merge key (<<) brings. Of several mappings, the first one wins."""
-        is_list = type(self._read_event()) is yaml.SequenceStartEvent
+        is_list = isinstance(self._read_event(), yaml.SequenceStartEvent)
         value = self._build_node(path)
         parts = value if is_list else [value]
         if not all(isinstance(part, dict) for part in parts):

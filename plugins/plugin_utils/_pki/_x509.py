@@ -120,14 +120,14 @@ def read_private_key(pem: bytes, passphrase: str = "") -> PrivateKey:
     if is_encrypted(pem) and not passphrase:
         raise X509Error("it is encrypted and there is no passphrase. Set pki_passphrase")
     spellings = _vault.list_spellings(passphrase) if is_encrypted(pem) else [""]
+    cause = "the passphrase is wrong, or the key is damaged"
     for spelling in spellings:
         try:
             key = serialization.load_pem_private_key(pem, spelling.encode() or None)
             break
         except (ValueError, TypeError, UnsupportedAlgorithm) as error:
-            cause = (
-                "the passphrase is wrong, or the key is damaged" if spelling else f"it is not a private key ({error})"
-            )
+            if not spelling:
+                cause = f"it is not a private key ({error})"
     else:
         raise X509Error(cause)
     if not isinstance(key, (ec.EllipticCurvePrivateKey, rsa.RSAPrivateKey, ed25519.Ed25519PrivateKey)):

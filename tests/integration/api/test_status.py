@@ -358,13 +358,13 @@ def trusting(status, client):
     return {**client, "caBundle": base64.b64encode(status.cluster.authority.path.read_bytes()).decode()}
 
 
-def webhook(status, client, *, kind="validating", rules=POD_RULES, policy="Fail"):
+def webhook(status, client, *, kind="validating", rules=None, policy="Fail"):
     entry = {
         "name": "gate.example.com",
         "admissionReviewVersions": ["v1"],
         "sideEffects": "None",
         "failurePolicy": policy,
-        "rules": rules,
+        "rules": rules or POD_RULES,
     }
     status.stack.callback(status.admits_again)
     status.create(

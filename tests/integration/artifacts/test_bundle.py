@@ -22,7 +22,11 @@ from tests.cluster.upstream import IMAGES, sha256
 from tests.integration.charts.conftest import ControlNode
 from tests.manual import pages
 
-from .test_download_example import FILES, HOSTS, UNPINNED, VERSIONS, publish, servers  # noqa: F401 - servers is a fixture
+from . import test_download_example
+from .test_download_example import FILES, HOSTS, UNPINNED, VERSIONS, publish
+
+# A fixture.
+servers = test_download_example.servers
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(not shutil.which("skopeo"), reason="needs skopeo")]
 
@@ -109,15 +113,15 @@ def own_builds(**more):
     }
 
 
-def keys(architecture, files=FILES):
+def keys(architecture):
     return {
         f"{package}/{VERSIONS[package]}/{architecture}/{name}"
-        for package, names in files.items()
+        for package, names in FILES.items()
         for name in names.split()
     }
 
 
-def test_from_upstream_to_an_empty_control_node(servers, wheels, tmp_path):  # noqa: F811
+def test_from_upstream_to_an_empty_control_node(servers, wheels, tmp_path):
     publish(servers, ["amd64"])
     digest = servers.add_image("shop/web", "2", {"web": b"web"})
     servers.files[f"{IMAGES}/v2/shop/web/manifests/sha256:{digest}"] = servers.files[
@@ -168,10 +172,10 @@ def test_from_upstream_to_an_empty_control_node(servers, wheels, tmp_path):  # n
     assert "amd64/runc does not match its checksum in" in side.run("check_bundle", code=2)
 
 
-def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path):  # noqa: F811
+def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path):
     previous = {**_component_table.versions(_component_table.KUBERNETES[-2]), **UNPINNED}
     for package, about in _component_table.build_artifact_table().items():
-        for version in {VERSIONS.get(package), previous.get(package)}:
+        for version in dict.fromkeys([VERSIONS.get(package), previous.get(package)]):
             for name in [
                 f"{package}/{version}/{architecture}/{file}"
                 for file in about["files"]
@@ -223,7 +227,7 @@ def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path): 
         assert subprocess.check_output(["skopeo", "inspect", "--raw", "--tls-verify=false", pinned]) == index
 
 
-def test_image_of_another_architecture_is_refused(servers, tmp_path, monkeypatch):  # noqa: F811
+def test_image_of_another_architecture_is_refused(servers, tmp_path, monkeypatch):
     only = json.loads(servers.files[f"{IMAGES}/v2/pause/manifests/3.9"])["manifests"][0]
     servers.files[f"{IMAGES}/v2/pause/manifests/1"] = servers.files[f"{IMAGES}/v2/pause/manifests/{only['digest']}"]
     for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
@@ -245,7 +249,7 @@ def test_image_of_another_architecture_is_refused(servers, tmp_path, monkeypatch
         )
 
 
-def test_charts_and_helm_cross_the_air_gap(servers, wheels, tmp_path):  # noqa: F811
+def test_charts_and_helm_cross_the_air_gap(servers, wheels, tmp_path):
     publish(servers, ["amd64"])
     far = ControlNode(tmp_path / "far")
     far.helm("package", "shop", "--destination=packed")

@@ -72,7 +72,7 @@ class Registry:
 
     def _push_blob(self, name, kind, content):
         digest = f"sha256:{sha256(content)}"
-        response, _ = send(self.address, "POST", f"/v2/{name}/blobs/uploads/")
+        response, _content = send(self.address, "POST", f"/v2/{name}/blobs/uploads/")
         upload = urllib.parse.urlsplit(response.headers["Location"])
         response, answer = send(self.address, "PUT", f"{upload.path}?{upload.query}&digest={digest}", content=content)
         assert response.status == 201, answer
@@ -271,7 +271,7 @@ def test_all_faults_of_images_are_listed_at_the_end(servers, images, publish_ima
 
     name, _tag = split_image("metallb_controller")
     index = publish_image("metallb_controller")
-    _, content = send(
+    _response, content = send(
         images.address, "GET", f"/v2/{name}/manifests/{index}", headers={"Accept": f"{OCI}.index.v1+json"}
     )
     deleted = json.loads(content)["manifests"][-1]["digest"]

@@ -127,7 +127,7 @@ def test_newest_snapshots_are_kept_and_a_future_name_pushes_none_out(member, tea
     assert not configure(member, key)
     member.ssh("systemctl start etcd-upload")
     team.write("members/it1/20990101T000000Z.db", b"planted")
-    names, states = zip(*(save_and_upload(member) for _ in range(3)), strict=True)
+    names, states = zip(*(save_and_upload(member) for _time in range(3)), strict=True)
     assert set(states) == {"inactive"}
     assert list_files(team) == [*names[1:], "20990101T000000Z.db"]
     assert _uploads.find_newest_files(_uploads.list_uploads(team)) == {"it1": names[-1]}

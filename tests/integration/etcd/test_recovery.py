@@ -195,7 +195,9 @@ def test_log_in_another_directory_is_read_restored_and_kept(cluster: Cluster, tm
     cluster.etcdctl("put", "a", "needle")
     cluster.stop()
     assert not read(cluster, host, log_directory=str(directory)).damage
-    changes = [restore(cluster, saved(host), host, [host], log_directory=str(directory))["changed"] for _ in range(2)]
+    changes = [
+        restore(cluster, saved(host), host, [host], log_directory=str(directory))["changed"] for _time in range(2)
+    ]
     assert changes == [True, False]
     start(cluster, host)
     assert "needle" in cluster.etcdctl("get", "a")

@@ -118,7 +118,7 @@ class Samples:
             "null",
             '"y"',
         ]
-        spec = ", ".join(f'"{self._pick("abc")}": {self._pick(values)}' for _ in self._some(4))
+        spec = ", ".join(f'"{self._pick("abc")}": {self._pick(values)}' for _number in self._some(4))
         thing = {"apiVersion": "example.com/v1", "kind": "Thing", "metadata": {"name": name}, "spec": "SPEC"}
         if self._chance(0.3):
             bare = {"metadata": thing["metadata"], "spec": "SPEC"}
@@ -137,11 +137,13 @@ class Samples:
         if roll < 0.5:
             return self._pick(WORDS)
         if roll < 0.75:
-            return self._pick("0123456789+.") + "".join(self._pick(NUMERIC) for _ in self._some(4)).removesuffix(":")
+            return self._pick("0123456789+.") + "".join(self._pick(NUMERIC) for _number in self._some(4)).removesuffix(
+                ":"
+            )
         if roll < 0.82:
             return f"'{self._pick(WORDS)}'"
         if roll < 0.92:
-            return '"' + "".join(self._pick(ESCAPES + WORDS[:9]) for _ in self._some(3)) + '"'
+            return '"' + "".join(self._pick(ESCAPES + WORDS[:9]) for _number in self._some(3)) + '"'
         if roll < 0.98:
             return self._pick(TAGGED) + " "
         return self._pick([*RARE, *(f"!!{tag} {self._pick(WORDS)}" for tag in ("int", "float", "bool", "null"))])
@@ -172,12 +174,12 @@ class Samples:
         if roll < 0.3:
             text = self._mapping(indent)
         elif roll < 0.4:
-            text = "\n" + "".join(f"{indent}-{self._value(indent + '  ')}" for _ in self._some(3))
+            text = "\n" + "".join(f"{indent}-{self._value(indent + '  ')}" for _number in self._some(3))
         elif roll < 0.5:
-            items = [self._scalar() for _ in self._some(3)]
+            items = [self._scalar() for _number in self._some(3)]
             text = self._pick([f" [{', '.join(items)}]\n", f" {{{items[0]}: {items[-1]}}}\n"])
         elif roll < 0.62:
-            lines = [self._pick(["", " more", "# no comment", "a \t", "{{ b }}", "--- c"]) for _ in self._some(3)]
+            lines = [self._pick(["", " more", "# no comment", "a \t", "{{ b }}", "--- c"]) for _number in self._some(3)]
             text = f" {self._pick('|>')}{self._pick(['', '', '-', '+', '2'])}\n" + "".join(
                 f"{indent}{line}\n" for line in ["a", *lines]
             )

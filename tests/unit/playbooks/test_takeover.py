@@ -128,6 +128,8 @@ def test_run_changes_no_host_and_no_revision_in_a_cluster_with_all_options(tmp_p
     revisions = find_published_revisions(cluster.playbook("site").ok())
     cluster.collection, cluster.watch = ROOT, None
     run = cluster.playbook("site").ok()
-    assert {"artifacts", "certificates", "components", "timer"}.isdisjoint(module for _host, module, _ in run.calls)
+    assert {"artifacts", "certificates", "components", "timer"}.isdisjoint(
+        module for _host, module, _arguments in run.calls
+    )
     assert len(revisions) == 1
     assert find_published_revisions(run) == revisions

@@ -60,8 +60,9 @@ def host(name: str, *, version: str = "1.36.4", run: str = "7", **variables: Any
 
 
 def about_versions(
-    hosts: dict[str, Any], *, minor: bool = False, topology: dict[str, Any] = TOPOLOGY
+    hosts: dict[str, Any], *, minor: bool = False, topology: dict[str, Any] | None = None
 ) -> list[PreflightFinding]:
+    topology = topology or TOPOLOGY
     return _checks.run_checks(
         PreflightFacts(topology, {}, version_change=preflight.read_version_change(topology, hosts, minor=minor))
     )

@@ -157,5 +157,5 @@ def test_summary_of_a_failure_has_no_secret(tmp_path: Path) -> None:
 
 
 def test_summary_of_a_loop_has_the_message_of_the_failed_item(tmp_path: Path) -> None:
-    output, _ = start(tmp_path, "--check", "--extra-vars", '{"loops": true}').communicate()
+    output, _errors = start(tmp_path, "--check", "--extra-vars", '{"loops": true}').communicate()
     assert "  the second item" in summary(output), output

@@ -25,7 +25,8 @@ def shim(tmp_path, monkeypatch):
     monkeypatch.setattr(_artifacts_observe, "DIGESTS", str(tmp_path / "digests.json"))
     monkeypatch.setattr(_network_model, "CNI_FILE", str(tmp_path / "10-flannel.conflist"))
 
-    def start(program, *, runtime="", config=POD, ours=True):
+    def start(program, *, runtime="", config=None, ours=True):
+        config = POD if config is None else config
         path, bundle = tmp_path / program, tmp_path / f"bundle{len(pids)}"
         for folder in (path.parent, bundle):
             folder.mkdir(parents=True)

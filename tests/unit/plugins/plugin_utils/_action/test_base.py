@@ -23,7 +23,9 @@ def _own_run(tmp_path, monkeypatch):
     monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
 
 
-def run(result=CHANGED, *, notes=(), variables=(), module="new", **keywords):
+def run(result=None, *, notes=(), variables=(), module="new", **keywords):
+    result = CHANGED if result is None else result
+
     class Action(_base.Action):
         def perform(self, _task_vars):
             for one in notes:

@@ -54,7 +54,8 @@ def build(read, tmp_path):
     return build_topology
 
 
-def find_errors(topology, *, server=EMULATING, binary=NEW, masters=None):
+def find_errors(topology, *, server=None, binary=NEW, masters=None):
+    server = server or EMULATING
     versions = {**dict.fromkeys(_trial.COMPONENTS, binary), "kubelet": OLD}
     components = {
         name: {"unit": {"program": f"/opt/{version}/{name}", "active": "active"}} for name, version in versions.items()
