@@ -58,26 +58,28 @@ def artifacts(folder):
 
 
 def test_only_the_approved_plan_is_applied(cluster, tmp_path):
+    own = cluster.copy(tmp_path / "cluster")
+
     def apply(name):
         return job(
-            cluster,
+            own,
             tmp_path / name,
             APPLY,
             cluster_plan_approved=str(tmp_path / name / "plan.json"),
             **artifacts(tmp_path / "plan"),
         )
 
-    host, version = cluster.host("m1"), cluster.variables["cluster_version"]
+    host, version = own.host("m1"), own.variables["cluster_version"]
     del host.state["certificates"][FLANNEL]
     host.state["artifacts"][f"/opt/quorate/kubernetes/{version}/kubectl"] = "0"
     host.save()
     secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "login"}, "stringData": {"password": SECRET}}
     (manifest := tmp_path / "app.yaml").write_text("{apiVersion: v1, kind: Namespace, metadata: {name: shop}}")
-    cluster.variables["addons_files"] = [str(manifest)]
-    cluster.variables.update(masters_scheduler_flags={"v": 3}, node_labels={"rack": "a"}, addons_objects=[secret])
+    own.variables["addons_files"] = [str(manifest)]
+    own.variables.update(masters_scheduler_flags={"v": 3}, node_labels={"rack": "a"}, addons_objects=[secret])
 
     files = {"cluster_plan_json": str(tmp_path / "plan/plan.json"), "cluster_plan_markdown": "plan.md"}
-    assert changing(job(cluster, tmp_path / "plan", PLAN, options="--check", **files).ok()) == set()
+    assert changing(job(own, tmp_path / "plan", PLAN, options="--check", **files).ok()) == set()
     text, markdown = (tmp_path / "plan/plan.json").read_text(), (tmp_path / "plan/project/plan.md").read_text()
     assert [(one["kind"], one["name"], one["action"], one["hosts"]) for one in json.loads(text)["changes"]] == [
         ("certificate", FLANNEL, "make", ["m1"]),
@@ -91,7 +93,7 @@ def test_only_the_approved_plan_is_applied(cluster, tmp_path):
     assert "app.yaml" in markdown
     assert SECRET not in text + markdown
 
-    cluster.variables["masters_scheduler_flags"] = {"v": 4}
+    own.variables["masters_scheduler_flags"] = {"v": 4}
     approved = manifest.read_text()
     manifest.write_text(approved.replace("shop", "shop, labels: {a: b}"))
     refused = apply("refused")
@@ -100,11 +102,11 @@ def test_only_the_approved_plan_is_applied(cluster, tmp_path):
     assert '"object Namespace shop: apply" has other content' in refused.output.replace("\\", "")
 
     manifest.write_text(approved)
-    cluster.variables["masters_scheduler_flags"] = {"v": 3}
+    own.variables["masters_scheduler_flags"] = {"v": 3}
     assert {"artifacts", "certificates", "components", "manifests", "node"} <= changing(apply("applied").ok())
 
     job(
-        cluster,
+        own,
         tmp_path / "after",
         SITE,
         options="--check",
