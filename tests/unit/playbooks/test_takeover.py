@@ -7,14 +7,16 @@ from __future__ import annotations
 
 import base64
 import functools
+import importlib.util
 import json
 import operator
 import re
 import runpy
+import sys
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _host_observation, _problem
 from tests.bench.played.cluster import ROOT, Cluster
 from tests.cluster import releases
 
@@ -42,11 +44,21 @@ def files(folder):
     return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
 
 
+def import_observation_types(release, patch):
+    """Put the types of a release in the place of today's, which have more fields."""
+    for path in release.glob("plugins/module_utils/_host_observation.py"):
+        spec = importlib.util.spec_from_file_location(_host_observation.__name__, path)
+        module = importlib.util.module_from_spec(spec)
+        patch.setitem(sys.modules, spec.name, module)
+        spec.loader.exec_module(module)
+
+
 def answers_for(release):
     """Played hosts answer as the modules of today do. This takes out of each observation what a release would refuse as unknown."""
     with pytest.MonkeyPatch.context() as patch:
         # The file of the release imports from this checkout, where the function has another name.
         patch.setattr(_problem, "one_line", _problem.to_one_line, raising=False)
+        import_observation_types(release, patch)
         shape = runpy.run_path(str(next(release.glob("plugins/**/_observation_shape.py"))))
     problem = shape.get("find_problem") or shape["problem"]
 
