@@ -39,7 +39,8 @@ OPTIONS = {
 API_VERSION = re.compile(r"""(?:/apis/|apiVersion["']?: ["']?)([a-z0-9.-]+/v[0-9a-z]+)""")
 # Groups of configuration files, and of APIs that add-ons serve.
 NOT_SERVED = re.compile(
-    r"(.+\.config\.k8s\.io|.+\.admission\.k8s\.io|audit\.k8s\.io|metrics\.k8s\.io|.+\.coreos\.com)/.*"
+    r"(.+\.config\.k8s\.io|.+\.admission\.k8s\.io|audit\.k8s\.io|metrics\.k8s\.io|.+\.coreos\.com"
+    r"|gateway\.networking\.k8s\.io|metallb\.io|velero\.io)/.*"
 )
 
 
