@@ -102,6 +102,8 @@ def reconcile_versions(topology: Topology, memory: _memory.Memory, *, restores: 
         return []
     if memory.versions or memory.hosts_are_empty or topology["is_new"]:
         return []
+    if not restores and _has_no_components(topology, memory):
+        return []
 
     observed = _list_observed_versions(topology, memory)
     is_named = KUBERNETES in topology["named_versions"]
@@ -127,6 +129,14 @@ def reconcile_versions(topology: Topology, memory: _memory.Memory, *, restores: 
         f"Neither {FILE} nor a master tells which versions the cluster has, so the run assumes {', '.join(assumed)}. "
         "If it has other ones, stop the run, and bring back this file or set cluster_versions."
     ]
+
+
+def _has_no_components(topology: Topology, memory: _memory.Memory) -> bool:
+    """Return whether a first build has ended before the first component, so that no host could store the record."""
+    answering = {report.host for report in memory.reports if not report.error}
+    if not answering.issuperset([*topology["masters"], *topology["etcd"]]):
+        return False
+    return not any(report.components for report in memory.reports)
 
 
 def _list_observed_versions(topology: Topology, memory: _memory.Memory) -> list[tuple[str, str]]:

@@ -92,6 +92,24 @@ def test_checksum_file_tells_of_a_package_that_only_workers_run(tmp_path, memory
     assert topology(tmp_path)["versions"] == {**DEFAULTS, **_versions.LEGACY_DEFAULTS["1.37"], "runc": expected}
 
 
+@pytest.mark.parametrize(
+    ("reports", "restores", "is_first_build"),
+    [
+        pytest.param({}, False, True, id="no component"),
+        pytest.param({}, True, False, id="restore"),
+        pytest.param({"m1": {"error": "no route"}}, False, False, id="a master does not answer"),
+        pytest.param({"m1": {"components": ["etcd"]}}, False, False, id="a master has a component"),
+        pytest.param({"w1": {"components": ["kubelet"]}}, False, False, id="a worker has a component"),
+    ],
+)
+def test_first_build_that_has_lost_its_record_gets_the_defaults(tmp_path, memory, reports, restores, is_first_build):
+    found = topology(tmp_path)
+    memory.reports = [HostReport(host, **reports.get(host, {})) for host in found["hosts"]]
+    _version_record.reconcile_versions(found, memory, restores=restores)
+    expected = DEFAULTS if is_first_build else _versions.LEGACY_DEFAULTS["1.37"]
+    assert topology(tmp_path)["versions"]["runc"] == expected["runc"]
+
+
 def test_restore_warns_of_the_versions_that_it_assumes(tmp_path, memory):
     found = topology(tmp_path, cluster_version=DEFAULTS["kubernetes"], cluster_versions={"runc": "1.0.0"})
     [warning] = _version_record.reconcile_versions(found, memory, restores=True)
