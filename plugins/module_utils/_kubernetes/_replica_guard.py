@@ -75,8 +75,10 @@ class ReplicaGuard:
             yield Verdict()
             return
         with _take_turn(workload["metadata"]["uid"]) as has_turn:
-            held = Verdict(hold=f"another drain works on {name}")
-            yield self._judge(name, workload, uid=pod["metadata"]["uid"]) if has_turn else held
+            if has_turn:
+                yield self._judge(name, workload, uid=pod["metadata"]["uid"])
+            else:
+                yield Verdict(hold=f"another drain works on {name}")
 
     def _read_workload(self, name: _replicas.Workload) -> KubernetesObject | None:
         """Return a workload, unless its pods are to end anyway."""
@@ -181,11 +183,11 @@ def _take_turn(uid: str) -> Iterator[bool]:
     evicts. The lock is the name of an abstract socket, which has no file and ends with its process.
     """
     with socket.socket(socket.AF_UNIX) as lock:
+        has_turn = True
         try:
             lock.bind(f"\0quorate-drain-{uid}")
         except OSError as error:
             if error.errno != errno.EADDRINUSE:
                 raise
-            yield False
-        else:
-            yield True
+            has_turn = False
+        yield has_turn
