@@ -179,7 +179,7 @@ class Machine:
         return {
             "runs": [
                 json.loads(path.read_text())
-                for path in sorted(claims.history(self.root).glob("*.json"))[-given["number"] :]
+                for path in sorted(claims.history(self.root).glob("*.json"))[-int(given["number"]) :]
             ]
         }
 
