@@ -88,7 +88,9 @@ def parse_record(observation: Observation) -> PoolSecretsRecord:
     """Return the record of a master. The result is empty if it has none, or a damaged one."""
     try:
         contents = observation.get("contents") or {}
-        stored = json.loads(contents.get(RECORD) or "")
+        text = contents.get(RECORD) or ""
+        # Earlier releases have written single quotes with ansible-core 2.18.
+        stored = json.loads(text.replace("'", '"'))
         versions = {name: int(version) for name, version in stored["token_versions"].items() if is_label(name)}
         return {
             "token_versions": versions,

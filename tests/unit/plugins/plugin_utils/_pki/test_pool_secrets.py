@@ -28,3 +28,8 @@ def test_token_follows_from_key_pool_and_version(tmp_path):
 
 def test_cluster_without_pools_has_no_such_ca(tmp_path):
     assert not make(tmp_path / "pki", pools=False).exists("pools")
+
+
+def test_record_that_ansible_core_2_18_has_written_with_single_quotes_is_read():
+    record = {"token_key": "5d60", "token_versions": {"web": 2}, "trusted": ["f0b5"]}
+    assert _pool_secrets.parse_record({"contents": {_pool_secrets.RECORD: str(record)}}) == record
