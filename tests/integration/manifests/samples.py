@@ -137,9 +137,9 @@ class Samples:
         if roll < 0.5:
             return self._pick(WORDS)
         if roll < 0.75:
-            return self._pick("0123456789+.") + "".join(self._pick(NUMERIC) for _number in self._some(4)).removesuffix(
-                ":"
-            )
+            first = self._pick("0123456789+.")
+            rest = "".join(self._pick(NUMERIC) for _number in self._some(4))
+            return first + rest.removesuffix(":")
         if roll < 0.82:
             return f"'{self._pick(WORDS)}'"
         if roll < 0.92:

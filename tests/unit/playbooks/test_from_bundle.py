@@ -19,7 +19,9 @@ PINNED = f"{DASHBOARD}@sha256:{'a' * 64}"
 def test_site_refuses_a_damaged_bundle_and_installs_from_an_intact_one(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
     cluster.add_workers(1)
-    package, image = _further_images.build_packages([PINNED]).popitem()
+    packages = _further_images.build_packages([PINNED])
+    assert len(packages) == 1
+    package, image = packages.popitem()
     files = _archive.collect_files(tmp_path / "programs", prefix="artifacts/")
     files[f"artifacts/{package}/{image['version']}/amd64/{package}.tar"] = _archive.BundleFile.from_bytes(b"dashboard")
     _archive.write(
