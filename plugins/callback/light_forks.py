@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: light_forks
 type: aggregate
-short_description: Do nothing
+short_description: Deprecated. Do nothing
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

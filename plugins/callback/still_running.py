@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 name: still_running
 type: aggregate
-short_description: Print the tasks that take long
+short_description: Deprecated. Print the tasks that take long
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: as_declared
-short_description: Read a list or a mapping by the type of a variable
+short_description: Internal. Read a list or a mapping by the type of a variable
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

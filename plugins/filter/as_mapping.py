@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: as_mapping
-short_description: Read a mapping that may be given as text
+short_description: Internal. Read a mapping that may be given as text
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: distribution_files
-short_description: Define the drop-ins that keep software of the distribution from harming a cluster
+short_description: Internal. Define the drop-ins that keep software of the distribution from harming a cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

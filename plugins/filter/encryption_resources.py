@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: encryption_resources
-short_description: List the resources of an EncryptionConfiguration
+short_description: Internal. List the resources of an EncryptionConfiguration
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: healing_report
-short_description: Tell the user what the playbook heal has done
+short_description: Internal. Tell the user what the playbook heal has done
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: history_report
-short_description: List the runs that have changed the cluster
+short_description: Internal. List the runs that have changed the cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: host_preparation
-short_description: Find the packages and firewall rules that a host lacks
+short_description: Internal. Find the packages and firewall rules that a host lacks
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: image_archives
-short_description: List the image archives that a node imports
+short_description: Internal. List the image archives that a node imports
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: kubelet_protection
-short_description: Choose the settings of kubelet that protect its host
+short_description: Internal. Choose the settings of kubelet that protect its host
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

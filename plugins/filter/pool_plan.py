@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: pool_plan
-short_description: Decide which nodes of pools a run changes
+short_description: Internal. Decide which nodes of pools a run changes
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

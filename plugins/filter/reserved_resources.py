@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: reserved_resources
-short_description: Compute what a node keeps from pods
+short_description: Internal. Compute what a node keeps from pods
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: standalone_access
-short_description: Define the RBAC rules of standalone components
+short_description: Internal. Define the RBAC rules of standalone components
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: standalone_certificates
-short_description: Add the certificates of standalone components
+short_description: Internal. Add the certificates of standalone components
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

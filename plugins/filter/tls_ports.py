@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: tls_ports
-short_description: List the TLS ports of a host with the certificates that its components serve there
+short_description: Internal. List the TLS ports of a host with the certificates that its components serve there
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

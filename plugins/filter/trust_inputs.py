@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: trust_inputs
-short_description: Define the file that restarts a component when the trusted CAs change
+short_description: Internal. Define the file that restarts a component when the trusted CAs change
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: trusted_cas
-short_description: Name the files of the CAs that a host trusts
+short_description: Internal. Name the files of the CAs that a host trusts
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

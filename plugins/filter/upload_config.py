@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: upload_config
-short_description: Tell an etcd member where it uploads its snapshots
+short_description: Internal. Tell an etcd member where it uploads its snapshots
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: volume_lines
-short_description: Name the volumes on some hosts
+short_description: Internal. Name the volumes on some hosts
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: plan
-short_description: Read a field of the plan of the run
+short_description: Internal. Read a field of the plan of the run
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: pool_approver_files
-short_description: List the files of pool-approver
+short_description: Internal. List the files of pool-approver
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: steps
-short_description: List the steps of a stage that the plan of the run has hosts for
+short_description: Internal. List the steps of a stage that the plan of the run has hosts for
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: timer_name
-short_description: Name a timer of the control node so that it replaces none of another cluster
+short_description: Internal. Name a timer of the control node so that it replaces none of another cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

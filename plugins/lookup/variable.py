@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: variable
-short_description: Read a variable of the collection as the roles need it
+short_description: Internal. Read a variable of the collection as the roles need it
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: addon_records
-short_description: Prune the objects of add-ons, write their records, and wait for their health
+short_description: Internal. Prune the objects of add-ons, write their records, and wait for their health
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

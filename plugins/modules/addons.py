@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: addons
-short_description: Make the add-ons and charts of a cluster match the inventory
+short_description: Internal. Make the add-ons and charts of a cluster match the inventory
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: adopted_host
-short_description: Move a host between kubeadm and the collection
+short_description: Internal. Move a host between kubeadm and the collection
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

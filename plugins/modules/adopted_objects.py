@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: adopted_objects
-short_description: Change the objects of a cluster that moves between kubeadm and the collection
+short_description: Internal. Change the objects of a cluster that moves between kubeadm and the collection
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

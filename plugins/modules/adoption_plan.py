@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: adoption_plan
-short_description: Decide which hosts move between kubeadm and the collection, or refuse
+short_description: Internal. Decide which hosts move between kubeadm and the collection, or refuse
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

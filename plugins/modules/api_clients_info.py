@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: api_clients_info
-short_description: Find pods that do not know the current CA of the API servers
+short_description: Internal. Find pods that do not know the current CA of the API servers
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: api_servers_info
-short_description: Ask API servers whether they are ready
+short_description: Internal. Ask API servers whether they are ready
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

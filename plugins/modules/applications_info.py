@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: applications_info
-short_description: Read which applications are ready, and which ones a run would interrupt
+short_description: Internal. Read which applications are ready, and which ones a run would interrupt
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: artifacts
-short_description: Install binaries and image archives with pinned checksums
+short_description: Internal. Install binaries and image archives with pinned checksums
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: audit_log_info
-short_description: Find the clients of some APIs in the audit log of an API server
+short_description: Internal. Find the clients of some APIs in the audit log of an API server
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: authorities
-short_description: Create the certificate authorities of a cluster on the control node
+short_description: Internal. Create the certificate authorities of a cluster on the control node
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: backup_check
-short_description: Check that the saved keys of a backup decrypt its snapshot
+short_description: Internal. Check that the saved keys of a backup decrypt its snapshot
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: builtin
-short_description: Run an Ansible module, and drop the facts that the host returns
+short_description: Internal. Run an Ansible module, and drop the facts that the host returns
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: bundle
-short_description: Write one archive with all that an inventory needs in an air gap
+short_description: Internal. Write one archive with all that an inventory needs in an air gap
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

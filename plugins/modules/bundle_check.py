@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: bundle_check
-short_description: Check a bundle against its manifest and the inventory
+short_description: Internal. Check a bundle against its manifest and the inventory
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

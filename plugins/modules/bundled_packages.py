@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: bundled_packages
-short_description: Install packages of the distribution from a bundle
+short_description: Internal. Install packages of the distribution from a bundle
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: certificates
-short_description: Issue certificates for a host, with private keys that never leave it
+short_description: Internal. Issue certificates for a host, with private keys that never leave it
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

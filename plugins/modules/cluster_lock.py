@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_lock
-short_description: Keep other runs from changing the cluster
+short_description: Internal. Keep other runs from changing the cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: cluster_records
-short_description: Store the records of a cluster on its masters and etcd members
+short_description: Internal. Store the records of a cluster on its masters and etcd members
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

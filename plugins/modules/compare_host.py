@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: compare_host
-short_description: Find out in one task whether a host has changes
+short_description: Internal. Find out in one task whether a host has changes
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

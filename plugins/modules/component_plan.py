@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: component_plan
-short_description: Plan what M(quorate.kubernetes.components) will do on a host
+short_description: Internal. Plan what M(quorate.kubernetes.components) will do on a host
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

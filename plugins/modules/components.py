@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: components
-short_description: Manage systemd units together with their configuration files
+short_description: Internal. Manage systemd units together with their configuration files
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: components_info
-short_description: Check whether the components of a host are ready
+short_description: Internal. Check whether the components of a host are ready
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

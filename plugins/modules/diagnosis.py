@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: diagnosis
-short_description: Write the archive of the playbook diagnose
+short_description: Internal. Write the archive of the playbook diagnose
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: drill
-short_description: Prove that a backup restores
+short_description: Internal. Prove that a backup restores
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: encrypted_objects
-short_description: Encrypt stored objects with the current key
+short_description: Internal. Encrypt stored objects with the current key
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_bootstrap
-short_description: Decide which etcd hosts bootstrap a cluster and which join one
+short_description: Internal. Decide which etcd hosts bootstrap a cluster and which join one
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_data
-short_description: Read the data of an etcd member, which needs no quorum
+short_description: Internal. Read the data of an etcd member, which needs no quorum
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_drill
-short_description: Restore a snapshot into a throwaway etcd, and read from it
+short_description: Internal. Restore a snapshot into a throwaway etcd, and read from it
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_encryption_info
-short_description: Find out which keys encrypt the values that Kubernetes stores in etcd
+short_description: Internal. Find out which keys encrypt the values that Kubernetes stores in etcd
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

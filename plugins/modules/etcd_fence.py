@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_fence
-short_description: Record in etcd which former clusters it replaces
+short_description: Internal. Record in etcd which former clusters it replaces
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_healing
-short_description: Decide whether spares replace etcd members, and record it
+short_description: Internal. Decide whether spares replace etcd members, and record it
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

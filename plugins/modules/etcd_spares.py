@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_spares
-short_description: Choose spares for dead etcd members
+short_description: Internal. Choose spares for dead etcd members
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: etcd_survivors
-short_description: Compare the data of the etcd members, and choose the newest
+short_description: Internal. Compare the data of the etcd members, and choose the newest
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

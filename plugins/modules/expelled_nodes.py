@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: expelled_nodes
-short_description: Delete compromised nodes and their pods once the API servers deny them
+short_description: Internal. Delete compromised nodes and their pods once the API servers deny them
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

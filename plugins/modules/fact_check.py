@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: fact_check
-short_description: Find facts that shadow variables of the run
+short_description: Internal. Find facts that shadow variables of the run
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

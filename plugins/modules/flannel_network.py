@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: flannel_network
-short_description: Store the flannel network configuration in etcd
+short_description: Internal. Store the flannel network configuration in etcd
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: from_definition
-short_description: Run a module with a part of what the roles define for the host
+short_description: Internal. Run a module with a part of what the roles define for the host
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

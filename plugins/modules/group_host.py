@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: group_host
-short_description: Add a host to groups
+short_description: Deprecated. Add a host to groups
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: helm_release
-short_description: Install, upgrade or uninstall the release of a Helm chart
+short_description: Internal. Install, upgrade or uninstall the release of a Helm chart
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: history_info
-short_description: Read the records of the runs that have changed the cluster
+short_description: Internal. Read the records of the runs that have changed the cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_facts
-short_description: Collect the state of a host in one call
+short_description: Internal. Collect the state of a host in one call
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

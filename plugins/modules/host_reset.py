@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: host_reset
-short_description: Remove everything that the collection installed on a host
+short_description: Internal. Remove everything that the collection installed on a host
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

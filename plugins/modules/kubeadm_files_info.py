@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_files_info
-short_description: Find what still uses the credentials of kubeadm on an adopted host
+short_description: Internal. Find what still uses the credentials of kubeadm on an adopted host
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_info
-short_description: Read a host of a kubeadm cluster
+short_description: Internal. Read a host of a kubeadm cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: kubeadm_survey
-short_description: Propose an inventory for a kubeadm cluster
+short_description: Internal. Propose an inventory for a kubeadm cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: left_out
-short_description: Report a worker that a run has left out
+short_description: Internal. Report a worker that a run has left out
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: local_backup
-short_description: Back up files and directories on the control node by renaming them
+short_description: Internal. Back up files and directories on the control node by renaming them
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: package_locks_info
-short_description: Find the processes that hold a lock of the package manager
+short_description: Internal. Find the processes that hold a lock of the package manager
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

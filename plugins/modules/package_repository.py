@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: package_repository
-short_description: Download the packages that the hosts need from their distribution
+short_description: Internal. Download the packages that the hosts need from their distribution
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

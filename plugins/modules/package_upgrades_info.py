@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: package_upgrades_info
-short_description: List the packages that can be upgraded
+short_description: Internal. List the packages that can be upgraded
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

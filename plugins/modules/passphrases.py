@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: passphrases
-short_description: Encrypt the keys of a cluster and their archives with new passphrases
+short_description: Internal. Encrypt the keys of a cluster and their archives with new passphrases
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pin
-short_description: Write the checksums of releases into the checksum file
+short_description: Internal. Write the checksums of releases into the checksum file
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

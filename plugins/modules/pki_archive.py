@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pki_archive
-short_description: Back up the CAs and keys of the control node in an encrypted archive
+short_description: Internal. Back up the CAs and keys of the control node in an encrypted archive
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

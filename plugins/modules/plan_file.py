@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: plan_file
-short_description: Write the plan of a run, or compare it with an approved one
+short_description: Internal. Write the plan of a run, or compare it with an approved one
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

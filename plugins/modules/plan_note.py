@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: plan_note
-short_description: Note a change for the plan file and the summary of a run
+short_description: Internal. Note a change for the plan file and the summary of a run
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pool_definitions
-short_description: Publish what the machines of pools need to join
+short_description: Internal. Publish what the machines of pools need to join
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pool_nodes
-short_description: Release a revision to nodes of pools, and wait for their agents
+short_description: Internal. Release a revision to nodes of pools, and wait for their agents
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

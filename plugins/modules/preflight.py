@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: preflight
-short_description: Check whether hosts can be part of a cluster, and whether versions may change
+short_description: Internal. Check whether hosts can be part of a cluster, and whether versions may change
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

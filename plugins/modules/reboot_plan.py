@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: reboot_plan
-short_description: Decide whether a host reboots
+short_description: Internal. Decide whether a host reboots
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: remote_snapshot
-short_description: Send an etcd snapshot to backup storage, or fetch the latest one
+short_description: Internal. Send an etcd snapshot to backup storage, or fetch the latest one
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

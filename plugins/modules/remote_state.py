@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: remote_state
-short_description: Keep the CAs, keys and records of a cluster in the backup storage
+short_description: Internal. Keep the CAs, keys and records of a cluster in the backup storage
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

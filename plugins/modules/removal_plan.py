@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: removal_plan
-short_description: Plan the removal of hosts from a cluster
+short_description: Internal. Plan the removal of hosts from a cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

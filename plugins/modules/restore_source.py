@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restore_source
-short_description: Check that an etcd snapshot can be restored, and fit it to the current keys
+short_description: Internal. Check that an etcd snapshot can be restored, and fit it to the current keys
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restored_dns
-short_description: Wait until the DNS of a restored cluster follows the API
+short_description: Internal. Wait until the DNS of a restored cluster follows the API
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

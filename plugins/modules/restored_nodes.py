@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restored_nodes
-short_description: Wait until the Nodes of a restored snapshot follow the API, or are NotReady
+short_description: Internal. Wait until the Nodes of a restored snapshot follow the API, or are NotReady
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

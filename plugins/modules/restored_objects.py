@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: restored_objects
-short_description: Create the objects of a snapshot that a running cluster lacks
+short_description: Internal. Create the objects of a snapshot that a running cluster lacks
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

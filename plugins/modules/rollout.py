@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: rollout
-short_description: Decide the order in which hosts are restarted
+short_description: Deprecated. Decide the order in which hosts are restarted
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: rotation
-short_description: Carry out one stage of the rotation of CAs and keys on the control node
+short_description: Internal. Carry out one stage of the rotation of CAs and keys on the control node
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

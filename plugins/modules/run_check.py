@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: run_check
-short_description: Check that a run has completed its plan
+short_description: Internal. Check that a run has completed its plan
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: run_plan
-short_description: Decide one part of the plan of a run
+short_description: Internal. Decide one part of the plan of a run
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

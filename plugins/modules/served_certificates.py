@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: served_certificates
-short_description: Wait until components use their renewed certificates
+short_description: Internal. Wait until components use their renewed certificates
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: service_account_tokens_info
-short_description: Find out how long tokens of a former signing key are used
+short_description: Internal. Find out how long tokens of a former signing key are used
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: smoke_test
-short_description: Test a Kubernetes cluster with pods
+short_description: Internal. Test a Kubernetes cluster with pods
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: snapshot_objects
-short_description: Write objects of an etcd snapshot as manifests
+short_description: Internal. Write objects of an etcd snapshot as manifests
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: status
-short_description: Report the state of a cluster, and what to do about its problems
+short_description: Internal. Report the state of a cluster, and what to do about its problems
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: stored_objects_info
-short_description: Turn values of etcd into objects with a throwaway etcd and API server
+short_description: Internal. Turn values of etcd into objects with a throwaway etcd and API server
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

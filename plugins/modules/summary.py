@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: summary
-short_description: Print what a run has changed, and what to do next
+short_description: Internal. Print what a run has changed, and what to do next
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: timer
-short_description: Manage a systemd timer with its service
+short_description: Internal. Manage a systemd timer with its service
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: timer_check
-short_description: Run a command as systemd would run it for a timer
+short_description: Internal. Run a command as systemd would run it for a timer
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: topology
-short_description: Check the inventory and compute the cluster topology
+short_description: Internal. Check the inventory and compute the cluster topology
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: trust_store
-short_description: Keep CAs in the trust store of the operating system
+short_description: Internal. Keep CAs in the trust store of the operating system
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: units_info
-short_description: Read the units and journals of a host for the playbook diagnose
+short_description: Internal. Read the units and journals of a host for the playbook diagnose
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: upgrade_info
-short_description: Read the APIs, Helm releases and pods that can break or block an upgrade
+short_description: Internal. Read the APIs, Helm releases and pods that can break or block an upgrade
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

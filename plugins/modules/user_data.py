@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: user_data
-short_description: Write the user data with which machines join pools
+short_description: Internal. Write the user data with which machines join pools
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

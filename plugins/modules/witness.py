@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: witness
-short_description: Check the inventory and the keys of the control node against the running cluster
+short_description: Internal. Check the inventory and the keys of the control node against the running cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:

@@ -28,7 +28,7 @@ import yaml
 from plugins.module_utils import _component_table, _reservations
 from plugins.plugin_utils._inventory import _size_table
 from tests.cluster import cis
-from tests.gate import changelog, default_versions, fixed_settings, moved, variable_page
+from tests.gate import changelog, default_versions, fixed_settings, moved, released_names, variable_page
 
 HEADING = "## Variables"
 TABLE = "| variable | type | default | meaning |"
@@ -257,7 +257,8 @@ def with_modules(text: str, modules: Iterable[Mapping[str, Any]]) -> str:
     for module in modules:
         if "deprecated" not in module:
             heading = INTERNAL_MODULES if INTERNAL in module.get("extends_documentation_fragment", ()) else MODULES
-            tables[heading].append(f"| `{module['module']}` | {markdown(module['short_description'])} |")
+            summary = markdown(module["short_description"]).removeprefix(f"{released_names.INTERNAL_MARK} ")
+            tables[heading].append(f"| `{module['module']}` | {summary} |")
     for heading, lines in tables.items():
         text = with_table(text, heading, lines)
     return text

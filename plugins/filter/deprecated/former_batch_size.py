@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_batch_size
-short_description: Return how many workers are changed at a time
+short_description: Deprecated. Return how many workers are changed at a time
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_etcd_founding
-short_description: Decide which etcd hosts bootstrap a cluster, keep their data, or join
+short_description: Deprecated. Decide which etcd hosts bootstrap a cluster, keep their data, or join
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

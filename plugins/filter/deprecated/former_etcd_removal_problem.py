@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_etcd_removal_problem
-short_description: Return why etcd members cannot be removed
+short_description: Deprecated. Return why etcd members cannot be removed
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

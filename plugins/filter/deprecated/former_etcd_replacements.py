@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_etcd_replacements
-short_description: Choose spares for dead etcd members
+short_description: Deprecated. Choose spares for dead etcd members
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_flannel_changes
-short_description: Return the changes of the flannel network that running pods do not allow
+short_description: Deprecated. Return the changes of the flannel network that running pods do not allow
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_host_problems
-short_description: Return why a host cannot be part of a cluster
+short_description: Deprecated. Return why a host cannot be part of a cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

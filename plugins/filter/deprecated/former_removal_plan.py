@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_removal_plan
-short_description: Plan the removal of hosts from a cluster
+short_description: Deprecated. Plan the removal of hosts from a cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_setting_changes
-short_description: Return the settings that differ from those that a cluster was built with
+short_description: Deprecated. Return the settings that differ from those that a cluster was built with
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_upgrade_findings
-short_description: Check the wanted versions against the running ones
+short_description: Deprecated. Check the wanted versions against the running ones
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: former_upgrade_steps
-short_description: Return the order in which components are restarted
+short_description: Deprecated. Return the order in which components are restarted
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 deprecated:

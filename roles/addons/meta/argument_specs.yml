@@ -1,14 +1,14 @@
 ---
 argument_specs:
   main:
-    short_description: Apply CoreDNS, optional add-ons and your own objects
+    short_description: Cannot run alone. Use the playbook site to apply CoreDNS, optional add-ons and your own objects
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Applies RBAC rules, CoreDNS, optional add-ons and your own objects, and waits until the add-ons are ready. It needs no kubectl.
       - It runs on one master, after the nodes are ready.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Adopt a running kubeadm cluster in place
+    short_description: Cannot run alone. Use the playbook adopt to adopt a running kubeadm cluster in place
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Surveys a kubeadm cluster, and converts it in place. The playbooks C(adopt_survey), C(adopt), C(adopt_rollback) and C(adopt_finish) use it.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,14 +1,14 @@
 ---
 argument_specs:
   main:
-    short_description: Install the binaries and image archives of the cluster
+    short_description: Cannot run alone. Use the playbook site to install the binaries and image archives of the cluster
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Installs the files that a host needs for its kind and architecture. Each version has its own directory.
       - Needs the facts C(cluster_topology) and C(host_observation).
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

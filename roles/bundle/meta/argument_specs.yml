@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Write and check the archive for an air gap
+    short_description: Cannot run alone. Use the playbook bundle to write and check the archive for an air gap
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Collects all that an inventory needs without Internet access. The playbooks C(bundle) and C(check_bundle) use it.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

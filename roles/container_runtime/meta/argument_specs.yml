@@ -1,14 +1,14 @@
 ---
 argument_specs:
   main:
-    short_description: Run containerd, CRI-O or Docker from their release binaries
+    short_description: Cannot run alone. Use the playbook site to run containerd, CRI-O or Docker from their release binaries
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Defines the unit of the container runtime, and a unit that imports image archives. The role workers starts them.
       - Needs the facts C(cluster_topology) and C(host_observation), and the binaries of the role artifacts.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

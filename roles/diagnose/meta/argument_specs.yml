@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Write one archive about a cluster
+    short_description: Cannot run alone. Use the playbook diagnose to write one archive about a cluster
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Writes one archive about a cluster, for a bug report or a colleague. Changes nothing. The playbook C(diagnose) uses it.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

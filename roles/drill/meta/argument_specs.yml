@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Prove that the latest backup restores
+    short_description: Cannot run alone. Use the playbook drill to prove that the latest backup restores
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Restores a snapshot into a throwaway etcd, and decrypts all Secrets with the keys of the backup. The playbooks C(drill) and C(schedule_drill) use it.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,14 +1,14 @@
 ---
 argument_specs:
   main:
-    short_description: Run the etcd member of a host
+    short_description: Cannot run alone. Use the playbook site to run the etcd member of a host
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Runs etcd as the unit C(etcd), with TLS on every listener and client certificates everywhere.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

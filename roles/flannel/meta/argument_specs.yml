@@ -1,14 +1,14 @@
 ---
 argument_specs:
   main:
-    short_description: Run flannel as the pod network
+    short_description: Cannot run alone. Use the playbook site to run flannel as the pod network
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Defines the unit C(flanneld) of each node, and the CNI configuration. The role workers applies them.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

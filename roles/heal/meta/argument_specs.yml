@@ -1,14 +1,14 @@
 ---
 argument_specs:
   main:
-    short_description: Replace dead etcd members with spares
+    short_description: Cannot run alone. Use the playbook heal to replace dead etcd members with spares
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Asks every etcd member for its status, and decides whether members are replaced. The playbook C(heal) uses its entry points in their order.
       - Changes nothing if that is not safe, for example without quorum.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

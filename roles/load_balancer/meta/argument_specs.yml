@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Run haproxy in front of the API servers, on each node
+    short_description: Cannot run alone. Use the playbook site to run haproxy in front of the API servers, on each node
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
@@ -9,7 +9,7 @@ argument_specs:
       - Defines the unit C(api-load-balancer), which the role workers starts. With C(cluster_api_balanced=false) it is not installed.
       - Needs the facts C(cluster_topology) and C(host_observation), and C(/etc/kubernetes/pki/ca-chain.crt) of the role pki.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Send the logs of hosts and pods to an OTLP or syslog endpoint
+    short_description: Cannot run alone. Use the playbook site to send the logs of hosts and pods to an OTLP or syslog endpoint
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
@@ -9,7 +9,7 @@ argument_specs:
       - Defines the unit C(log-shipper). The role workers starts it on nodes, and the stage etcd on hosts that only run etcd.
       - Needs the facts C(cluster_topology) and C(host_observation).
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

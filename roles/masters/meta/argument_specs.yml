@@ -1,14 +1,14 @@
 ---
 argument_specs:
   main:
-    short_description: Run API server, controller manager and scheduler
+    short_description: Cannot run alone. Use the playbook site to run API server, controller manager and scheduler
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Runs the units C(kube-apiserver), C(kube-controller-manager) and C(kube-scheduler), each as its own user.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

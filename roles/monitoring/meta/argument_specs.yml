@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Let Prometheus read the metrics of all components
+    short_description: Cannot run alone. Use the playbook site to let Prometheus read the metrics of all components
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
@@ -9,7 +9,7 @@ argument_specs:
       - Defines the unit C(metrics-proxy). The role workers starts it on nodes, and the stage etcd on hosts that only run etcd.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,7 +1,7 @@
 ---
 argument_specs:
   main:
-    short_description: Prepare a host for Kubernetes
+    short_description: Cannot run alone. Use the playbook site to prepare a host for Kubernetes
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
@@ -10,7 +10,7 @@ argument_specs:
       - The entry point C(system) installs missing packages, and lets firewalld accept connections from hosts and pods.
       - Needs the facts C(cluster_topology) and C(host_observation).
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

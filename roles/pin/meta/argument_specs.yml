@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Write the checksums of upstream releases into the checksum file
+    short_description: Cannot run alone. Use the playbook pin to write the checksums of upstream releases into the checksum file
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Writes the checksums of upstream releases into the checksum file, and verifies their signatures. The playbook C(pin) uses it.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,11 +1,11 @@
 ---
 argument_specs:
   main:
-    short_description: Install the certificates of a host and the CA bundles that it trusts
+    short_description: Cannot run alone. Use the playbook site to install the certificates of a host and the CA bundles that it trusts
     description:
       - Each key is created on its host and never leaves it. The control node signs the certificate. If nothing has to change, the host is not contacted.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Prepare a cluster for workers that join by themselves
+    short_description: Cannot run alone. Use the playbook site to prepare a cluster for workers that join by themselves
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Publishes the pools of C(cluster_pools), updates their nodes, and writes their user data. The playbooks C(site), C(upgrade) and C(user_data) use it.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Upgrade the packages of a host, and reboot it
+    short_description: Cannot run alone. Use the playbook reboot to upgrade the packages of a host, and reboot it
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Finds out whether a host has to reboot, and reboots it once etcd and the API can tolerate its absence. Then waits until all its components are ready.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

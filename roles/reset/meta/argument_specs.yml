@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Remove everything that the collection installed on a host
+    short_description: Cannot run alone. Use the playbook reset to remove everything that the collection installed on a host
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Stops and removes everything that the collection has installed on the host. etcd data, audit logs and snapshots are renamed and kept.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

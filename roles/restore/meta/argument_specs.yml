@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Restore a cluster from an etcd snapshot
+    short_description: Cannot run alone. Use the playbook restore to restore a cluster from an etcd snapshot
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Restores a cluster from an etcd snapshot. The playbook C(restore) uses its entry points in their order.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

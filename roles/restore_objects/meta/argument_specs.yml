@@ -1,14 +1,14 @@
 ---
 argument_specs:
   main:
-    short_description: Bring a namespace or some objects back from a backup
+    short_description: Cannot run alone. Use the playbook restore_objects to bring a namespace or some objects back from a backup
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Creates the objects of a snapshot that a running cluster lacks. The playbook C(restore_objects) uses it.
       - C(restore_snapshot) names the snapshot. By default it is the latest one.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Replace CAs and keys while the cluster works
+    short_description: Cannot run alone. Use the playbook rotate_ca or rotate_keys to replace CAs and keys while the cluster works
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Replaces CAs and keys in three stages, without downtime. The playbooks C(rotate_ca) and C(rotate_keys) use its entry points in their order.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Test a cluster with pods
+    short_description: Cannot run alone. Use the playbook smoke_test to test a cluster with pods
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Tests the pod network, Services, DNS, logs, exec, a rolling update and the scheduler, and removes its pods. The playbook C(smoke_test) uses it.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

@@ -1,13 +1,13 @@
 ---
 argument_specs:
   main:
-    short_description: Report the state of a cluster
+    short_description: Cannot run alone. Use the playbook status to report the state of a cluster
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Observes all hosts, queries the API and etcd once, and reports what is broken. Changes nothing. The playbook C(status) uses it.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

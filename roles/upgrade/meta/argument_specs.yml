@@ -1,14 +1,14 @@
 ---
 argument_specs:
   main:
-    short_description: Check a cluster before an upgrade, and report the result
+    short_description: Cannot run alone. Use the playbook upgrade to check a cluster, upgrade it, and report the result
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Reads versions, health and leaders from the API, and finds what could block or break the upgrade. This includes hosts outside of C(--limit).
       - Reports nodes that failed, and the downtime of each component.
   inventory:
-    short_description: Variables to set in the inventory
+    short_description: No tasks. Lists the variables to set in the inventory
     description:
       - The playbooks validate them before they contact a host. This entry point has no tasks.
     options:

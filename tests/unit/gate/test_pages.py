@@ -67,7 +67,11 @@ def test_manual_text_of_a_page_is_kept(text: str, start: str) -> None:
 def test_modules_are_listed_by_their_fragment() -> None:
     modules: list[dict[str, object]] = [
         {"module": "alone", "short_description": "Work alone"},
-        {"module": "step", "short_description": "Be a step", "extends_documentation_fragment": [pages.INTERNAL]},
+        {
+            "module": "step",
+            "short_description": "Internal. Be a step",
+            "extends_documentation_fragment": [pages.INTERNAL],
+        },
         {"module": "former", "short_description": "Be replaced", "deprecated": {"why": "Renamed."}},
     ]
     text = pages.with_modules(

@@ -13,6 +13,8 @@ from typing import Any
 import pytest
 import yaml
 
+from tests import ansible_doc
+
 ROOT = Path(__file__).resolve().parents[3]
 ROLES = sorted(path.name for path in ROOT.glob("roles/*") if path.name != "cluster")
 OPERATIONS = (
@@ -75,6 +77,14 @@ def test_role_fails_and_names_its_playbook(tmp_path: Path, arguments: list[str])
     assert named == {role: PLAYBOOKS.get(role, ["site"]) for role in ROLES}, done.stdout + done.stderr
     assert [name for names in named.values() for name in names if not (ROOT / f"playbooks/{name}.yml").is_file()] == []
     assert done.returncode == 2
+
+
+def test_ansible_doc_offers_no_role_that_only_fails() -> None:
+    listed = ansible_doc.list_plugins("role")
+    summaries = {name: role["entry_points"]["main"] for name, role in listed.items()}
+    assert [name for name, summary in summaries.items() if not summary.startswith("Cannot run alone.")] == ["cluster"]
+    named = {role: re.findall(r"Use the playbook (\w+)", summaries[role]) for role in ROLES}
+    assert named == {role: PLAYBOOKS.get(role, ["site"])[:1] for role in ROLES}
 
 
 CLUSTER = "quorate.kubernetes.cluster"

@@ -1,0 +1,33 @@
+"""ansible-doc --list shows only the start of each short description. So that has to tell whom a plugin is for."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests import ansible_doc
+from tests.gate import pages, released_names
+
+DEPRECATED_MARK = "Deprecated."
+
+
+def find_due_mark(folder, name):
+    path = pages.ROOT / "plugins" / folder / f"{name.replace('.', '/')}.py"
+    documentation = pages.document(path, "DOCUMENTATION")
+    if "deprecated" in documentation:
+        return DEPRECATED_MARK
+    fragments = documentation.get("extends_documentation_fragment", ())
+    is_internal = any(fragment.startswith(released_names.INTERNAL_FRAGMENT) for fragment in fragments)
+    return released_names.INTERNAL_MARK if is_internal else None
+
+
+def find_mark(summary):
+    first_word = summary.split()[0]
+    return first_word if first_word in {DEPRECATED_MARK, released_names.INTERNAL_MARK} else None
+
+
+@pytest.mark.parametrize("folder", [kind for kind in released_names.KINDS if (pages.ROOT / "plugins" / kind).is_dir()])
+def test_list_marks_exactly_the_internal_and_deprecated_plugins(folder):
+    listed = ansible_doc.list_plugins(folder.replace("modules", "module"))
+    assert listed
+    shown = {name: find_mark(summary) for name, summary in listed.items()}
+    assert shown == {name: find_due_mark(folder, name) for name in listed}
