@@ -310,6 +310,14 @@ docs: venv ## generate the reference pages, and build the documentation site
 	python -m tests.gate.released_names
 	tests/gate/site.sh
 
+.PHONY: confirm-refactoring
+confirm-refactoring: venv ## record that running nodes of pools can do without your change of their code
+	@PYTHONPATH=collections python -m tests.gate.pool_code confirm
+
+.PHONY: raise-revision
+raise-revision: venv ## record that a run has to update the nodes of pools for your change of their code
+	@PYTHONPATH=collections python -m tests.gate.pool_code raise $(ARGS)
+
 .PHONY: digests
 digests: venv ## add checksums of official files, as published upstream: ARGS="kubernetes=1.37.4 etcd=3.7.4"
 	PYTHONPATH=collections python -m tests.gate.digests $(ARGS)

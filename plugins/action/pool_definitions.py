@@ -9,7 +9,6 @@ It renders the objects of pools, and has the module manifests apply them.
 from __future__ import annotations
 
 import contextlib
-import functools
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -25,7 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _program
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _pool_revision, _program
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
     _expressions,
@@ -79,7 +78,7 @@ class ActionModule(_base.Action):
     ) -> tuple[list[dict[str, Any]], dict[str, str]]:
         """Return the objects of the approver and of all pools, and the revision of each pool."""
         topology = _cluster_topology.copy_topology(task_vars)
-        load_agent = functools.cache(_program.load)
+        agent = _program.build_archive("agent") if topology["pools"] else b""
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["pki_passphrase"])
         if arguments["hosts_have_left"]:
             topology = {**topology, "leaving": {}}
@@ -96,12 +95,9 @@ class ActionModule(_base.Action):
             # A preview has not made the key.
             is_new = self._task.check_mode and store.read(_authority.TOKEN_KEY) is None
             token = "" if is_new else _pool_secrets.derive_token(store, pool, topology["pools"][pool]["token_version"])
-            agent = load_agent("trusting_agent" if "trusted_cas" in content else "agent")
-            revisions[pool] = _objects.compute_revision(content, agent.digest)
+            revisions[pool] = _pool_revision.compute(content)
             definition: Definition = {**content, "revision": revisions[pool]}
-            objects += _objects.build_pool_objects(
-                pool, token=token, definition=definition, agent=agent.build_archive()
-            )
+            objects += _objects.build_pool_objects(pool, token=token, definition=definition, agent=agent)
         return objects, revisions
 
     def _warn_of_placeholders(self, pool: str, settings: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:

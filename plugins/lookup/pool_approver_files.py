@@ -42,8 +42,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _
 
 def list_files(directory: str) -> list[dict[str, Any]]:
     """List the sources. Each of them restarts the approver, so that it never keeps running code that somebody has altered."""
-    approver = _program.load("approver")
-    return [{"path": f"{directory}/{path}", "content": text} for path, text in approver.files.items()]
+    files = _program.collect_files("approver")
+    return [{"path": f"{directory}/{path}", "content": text} for path, text in files.items()]
 
 
 class LookupModule(LookupBase):

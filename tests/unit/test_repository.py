@@ -443,7 +443,7 @@ def imported_utilities(path: Path) -> set[Path]:
 def test_module_utils_has_only_what_runs_on_hosts() -> None:
     """All other code belongs into plugin_utils, where it need not run with Python 3.9."""
     reached: set[Path] = set()
-    programs = {ROOT / f"plugins/module_utils/_pools/_{name}.py" for name in ("agent", "trusting_agent", "approver")}
+    programs = {ROOT / f"plugins/module_utils/_pools/_{name}.py" for name in ("agent", "approver")}
     found = {*ROOT.glob("plugins/modules/*.py"), *programs}
     while found:
         reached |= found

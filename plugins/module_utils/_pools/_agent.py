@@ -21,7 +21,7 @@ import time
 from typing import Any, NoReturn, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _trust_store, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import (
     _credentials,
@@ -230,6 +230,7 @@ class PoolAgent:
             raise _host.HostError(
                 f"The token of the pool {self._join_settings['pool']} is not valid. Use the current user data."
             ) from error
+        _trust_cas(definition)
         _machine.install_packages(definition)
         # Until it has had a Node, because cloud-init may give the machine its name and address late.
         if "uid" not in self._state:
@@ -267,6 +268,7 @@ class PoolAgent:
         _host.log(f"Applying the revision {definition['revision']}.")
         _machine.refuse_other_runtime(definition)
         _machine.refuse_other_ca(definition, server=client.server)
+        _trust_cas(definition)
         # Not before it has a Node, because that is the only place where it can report a refusal.
         _preparation.prepare(definition["system"])
         _machine.install_packages(definition)
@@ -290,6 +292,7 @@ class PoolAgent:
 
     def _leave(self, client: _client.Client) -> NoReturn:
         _host.log("Leaving the cluster, as the playbook remove asks.")
+        _trust_store.converge({})
         _machine.reset(pods_only=False)
         _units.systemctl("disable", "pool-agent.service")
         with contextlib.suppress(_client.KubernetesError):
@@ -297,6 +300,13 @@ class PoolAgent:
         for name in _files.list_directory(_credentials.DIRECTORY):
             _files.remove_file(f"{_credentials.DIRECTORY}/{name}")
         raise SystemExit
+
+
+def _trust_cas(definition: Definition) -> None:
+    """Change the trust store of the machine. Downloads may need its CAs."""
+    steps = _trust_store.converge(definition.get("trusted_cas", {}))
+    if steps:
+        _host.log(f"Changed the trusted CAs: {', '.join(steps)}.")
 
 
 def restart() -> NoReturn:

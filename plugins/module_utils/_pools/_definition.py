@@ -71,6 +71,6 @@ class DefinitionContent(_OptionalContent):
 
 
 class Definition(DefinitionContent):
-    """A published definition. Its revision is a digest of the content and of the agent."""
+    """A published definition. Its revision is a digest of the content and of the revision of the agent."""
 
     revision: str

@@ -6,19 +6,16 @@
 from __future__ import annotations
 
 import base64
-import functools
-import hashlib
 import json
 import urllib.parse
 from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition, DefinitionContent
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _program
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 
 RBAC = "rbac.authorization.k8s.io"
 
@@ -33,34 +30,6 @@ def _build_object(kind: str, name: str, **fields: Any) -> dict[str, Any]:
 
 def _encode_secret_data(values: Mapping[str, bytes]) -> dict[str, str]:
     return {name: base64.b64encode(value).decode() for name, value in values.items()}
-
-
-def compute_revision(definition: DefinitionContent, agent_digest: str) -> str:
-    """Compute the digest of what the machines of a pool do.
-
-    Comments in the templates of the collection do not count. They reach running nodes with the next revision.
-    """
-    text = json.dumps(_without_comments(definition), sort_keys=True) + agent_digest
-    return hashlib.sha256(text.encode()).hexdigest()[:16]
-
-
-def _without_comments(value: Any) -> Any:
-    if isinstance(value, Mapping):
-        return {key: _without_comments(item) for key, item in value.items()}
-    if isinstance(value, list):
-        return [_without_comments(item) for item in value]
-    if isinstance(value, str):
-        return "\n".join(line for line in value.split("\n") if line not in _read_template_comments())
-    return value
-
-
-@functools.cache
-def _read_template_comments() -> frozenset[str]:
-    """Read the comment lines of the collection's templates. In a text of a user, such a line may have a meaning."""
-    lines = []
-    for path in ROLES.glob("*/templates/*.j2"):
-        lines += path.read_text(encoding="utf-8").splitlines()
-    return frozenset(line for line in lines if line.lstrip().startswith("# "))
 
 
 def build_pool_objects(pool: str, *, token: str, definition: Definition | None, agent: bytes) -> list[dict[str, Any]]:

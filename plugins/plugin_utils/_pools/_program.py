@@ -5,70 +5,71 @@
 
 from __future__ import annotations
 
-import dataclasses
+import ast
 import io
 import zipfile
-from collections.abc import Mapping
+from collections.abc import Iterator
 from pathlib import Path
-
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _code_digest
 
 PLUGINS = Path(__file__).parents[2]
 PACKAGE = "ansible_collections.quorate.kubernetes.plugins"
 
 
-@dataclasses.dataclass(frozen=True)
-class PoolProgram:
-    """The agent or the approver.
-
-    Attributes:
-        files: the content of a directory that Python can run, by path. These are the unchanged sources.
-        digest: changes only with the code that the program uses.
-    """
-
-    files: Mapping[str, str]
-    digest: str
-
-    def build_archive(self) -> bytes:
-        """Pack the files into a zip file. It is not compressed, so that every control node makes the same bytes."""
-        content = io.BytesIO()
-        with zipfile.ZipFile(content, "w") as archive:
-            for path, text in self.files.items():
-                archive.writestr(zipfile.ZipInfo(path), text)
-        return content.getvalue()
+def read_modules(name: str) -> dict[str, str]:
+    """Return the sources of the program C(agent) or C(approver), by the dotted names of their modules."""
+    sources = {"__main__": f"from {PACKAGE}.module_utils._pools._{name} import main\n\nmain()\n"}
+    pending = list(_list_imports(ast.parse(sources["__main__"])))
+    while pending:
+        imported = pending.pop()
+        if imported in sources or not imported.startswith(f"{PACKAGE}."):
+            continue
+        relative_name = imported.removeprefix(f"{PACKAGE}.")
+        path = PLUGINS / (relative_name.replace(".", "/") + ".py")
+        if path.is_file():
+            sources[imported] = path.read_text(encoding="utf-8")
+            pending += _list_imports(ast.parse(sources[imported]))
+        else:
+            # It is a name in a module.
+            pending.append(imported.rpartition(".")[0])
+    return sources
 
 
-def load(name: str) -> PoolProgram:
-    """Collect the sources of a program. C(name) is C(agent), C(trusting_agent) or C(approver)."""
-    modules = _read_modules(f"from {PACKAGE}.module_utils._pools._{name} import main\n\nmain()\n")
+def _list_imports(node: ast.AST) -> Iterator[str]:
+    """List the full dotted names that code imports at run time."""
+    if isinstance(node, ast.Import):
+        yield from (alias.name for alias in node.names)
+    elif isinstance(node, ast.ImportFrom):
+        yield from (f"{node.module}.{alias.name}" for alias in node.names)
+    elif not _is_for_type_checkers(node):
+        for child in ast.iter_child_nodes(node):
+            if not isinstance(child, ast.expr):
+                yield from _list_imports(child)
+
+
+def _is_for_type_checkers(node: ast.AST) -> bool:
+    return isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING" and not node.orelse
+
+
+def collect_files(name: str) -> dict[str, str]:
+    """Return the content of a directory that Python can run as this program, by path. The sources are unchanged."""
     files = {}
-    for module_name, module in modules.items():
+    for module_name, source in read_modules(name).items():
         path = module_name.replace(".", "/") + ".py"
-        files[path] = module.source
+        files[path] = source
         # Without these, an installed Ansible could take the place of the directories.
         for directory in Path(path).parents:
             if directory.name:
                 files[f"{directory}/__init__.py"] = ""
-    return PoolProgram(files=dict(sorted(files.items())), digest=_code_digest.compute_digest(modules))
+    return dict(sorted(files.items()))
 
 
-def _read_modules(main_source: str) -> dict[str, _code_digest.SourceModule]:
-    """Parse a script, and all modules of the collection that it imports, directly or through others."""
-    modules = {"__main__": _code_digest.SourceModule(main_source)}
-    pending = list(modules["__main__"].imports.values())
-    while pending:
-        name = pending.pop()
-        if name in modules or not name.startswith(f"{PACKAGE}."):
-            continue
-        relative_name = name.removeprefix(f"{PACKAGE}.")
-        path = PLUGINS / (relative_name.replace(".", "/") + ".py")
-        if path.is_file():
-            modules[name] = _code_digest.SourceModule(path.read_text(encoding="utf-8"))
-            pending += modules[name].imports.values()
-        else:
-            # It is a name in a module.
-            pending.append(name.rpartition(".")[0])
-    return modules
+def build_archive(name: str) -> bytes:
+    """Pack a program into a zip file. It is not compressed, so that every control node makes the same bytes."""
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as archive:
+        for path, text in collect_files(name).items():
+            archive.writestr(zipfile.ZipInfo(path), text)
+    return content.getvalue()
 
 
 def compress(archive: bytes) -> bytes:

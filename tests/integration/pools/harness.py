@@ -75,7 +75,7 @@ def start(folder: Path, pools: dict[str, _model.Pool], *, forget_after: int = 0)
         store, _authority_apply.AuthoritySettings(passphrase="", days=30, key_type="ecdsa-p256"), pools=True
     ).carry_out()
     (folder / "bundle.crt").write_text(_pool_secrets.build_kubelet_bundle(store))
-    (folder / "approver.zip").write_bytes(_program.load("approver").build_archive())
+    (folder / "approver.zip").write_bytes(_program.build_archive("approver"))
     api_flags = [
         f"--client-ca-file={folder}/bundle.crt",
         "--enable-bootstrap-token-auth",

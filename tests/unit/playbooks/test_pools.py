@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import io
 import json
 import os
 import re
@@ -173,14 +172,12 @@ def files_of(published, pool, name="web-1"):
     return {file.path: file.content for component in components for file in component.list_written_files()}
 
 
-def test_only_a_pool_with_trusted_cas_gets_them_and_their_agent(published):
+def test_only_a_pool_with_trusted_cas_gets_them(published):
     secrets = {pool: published[2][f"quorate-pool-{pool}"] for pool in ("web", "private")}
     [(name, text)] = json.loads(secrets["private"]["definition.json"])["trusted_cas"].items()
     assert text == make_ca("Example Proxy")
     assert files_of(published, "private")["/etc/containerd/trusted-cas.txt"] == f"{name}\n"
     assert b"trusted" not in secrets["web"]["definition.json"]
-    for pool, agent in (("web", "._agent "), ("private", "._trusting_agent ")):
-        assert agent in zipfile.ZipFile(io.BytesIO(secrets[pool]["agent.zip"])).read("__main__.py").decode()
 
 
 def test_machine_gets_the_variables_of_all_and_its_own_values(published):

@@ -17,13 +17,15 @@ import sys
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _host_observation, _problem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _pool_revision
 from tests.bench.played.cluster import ROOT, Cluster
 from tests.cluster import releases
+from tests.company_root import make_ca
 
 pytestmark = pytest.mark.long
 
 # The minor version of Kubernetes that each release builds.
-RELEASES = {"04619ce2": "1.36", "4416c80f": "1.37", "2195d259": "1.37"}
+RELEASES = {"04619ce2": "1.36", "4416c80f": "1.37", "2195d259": "1.37", "ec3db900": "1.37"}
 
 
 def read_default_versions(release, minor):
@@ -112,14 +114,44 @@ def test_new_control_node_restores_the_backup_on_an_empty_master(cluster, tmp_pa
     assert cluster.playbook("site").ok().changed == []
 
 
-def find_published_revisions(run):
+def find_published_definitions(run):
     documents = [json.loads(given["documents"]) for _host, module, given in run.calls if module == "manifests"]
     secrets = [one for objects in documents for one in objects if one["kind"] == "Secret"]
-    texts = [base64.b64decode(value) for secret in secrets for value in secret.get("data", {}).values()]
-    return {revision for text in texts for revision in re.findall(rb'"revision": ?"(\w+)"', text)}
+    return {
+        secret["metadata"]["name"]: json.loads(base64.b64decode(secret["data"]["definition.json"]))
+        for secret in secrets
+        if "definition.json" in secret.get("data", {})
+    }
 
 
-def test_run_changes_no_host_and_no_revision_in_a_cluster_with_all_options(tmp_path):
+def get_revisions(definitions):
+    return {name: definition["revision"] for name, definition in definitions.items()}
+
+
+def list_scripts(definitions):
+    components = [component for definition in definitions.values() for component in definition["components"]]
+    paths = {file["path"] for component in components for file in component.get("files") or ()}
+    return {path.removeprefix(_pool_revision.SCRIPT_DIRECTORY) for path in paths if path.endswith(".py")}
+
+
+def read_components(cluster):
+    """Return what each host has of each component, except the approver, which restarts for any edit of its sources."""
+    return {
+        (name, component): state
+        for name in {**cluster.groups["masters"], **cluster.groups["workers"]}
+        for component, state in cluster.host(name).state["components"].items()
+        if component != "pool-approver"
+    }
+
+
+POOL = {"network": "10.0.1.0/24", "maximum": 5}
+TRUSTING_POOL = {**POOL, "settings": {"node_trusted_cas": make_ca("Example Proxy")}}
+
+
+@pytest.mark.parametrize(
+    ("release", "pools"), [("2195d259", {"web": POOL}), ("ec3db900", {"web": POOL, "private": TRUSTING_POOL})]
+)
+def test_run_restarts_only_the_approver_and_keeps_the_revisions_in_a_cluster_with_all_options(tmp_path, release, pools):
     cluster = Cluster(tmp_path)
     for name, runtime in zip(cluster.add_workers(2), ("crio", "docker")):
         cluster.groups["workers"][name]["container_runtime_name"] = runtime
@@ -127,21 +159,25 @@ def test_run_changes_no_host_and_no_revision_in_a_cluster_with_all_options(tmp_p
         "artifacts_images": "registry",
         "artifacts_mirror": "https://mirror.example.com",
         "cluster_events_store": "separate",
-        "cluster_pools": {"web": {"network": "10.0.1.0/24", "maximum": 5}},
+        "cluster_pools": pools,
         "container_runtime_registries": {"docker.io": {"mirrors": ["https://mirror.example.com"]}},
         "log_shipper_endpoint": "https://logs.example.com",
         "node_logs": True,
         "node_metrics": True,
         "pki_passphrase": "passphrase of the team",
     }
-    cluster.collection = releases.check_out("2195d259", tmp_path / "release")
+    cluster.collection = releases.check_out(release, tmp_path / "release")
     cluster.watch = answers_for(cluster.collection)
     use_default_versions(cluster, "1.36")
-    revisions = find_published_revisions(cluster.playbook("site").ok())
+    revisions = get_revisions(find_published_definitions(cluster.playbook("site").ok()))
+    components = read_components(cluster)
     cluster.collection, cluster.watch = ROOT, None
     run = cluster.playbook("site").ok()
-    assert {"artifacts", "certificates", "components", "timer"}.isdisjoint(
-        module for _host, module, _arguments in run.calls
-    )
-    assert len(revisions) == 1
-    assert find_published_revisions(run) == revisions
+    assert {"artifacts", "certificates", "timer"}.isdisjoint(module for _host, module, _arguments in run.calls)
+    assert {host for host, module, _arguments in run.calls if module == "components"} <= set(cluster.groups["masters"])
+    assert [given for _host, module, given in run.calls if module == "node" and given.get("state") == "drained"] == []
+    assert read_components(cluster) == components
+    definitions = find_published_definitions(run)
+    assert len(revisions) == len(pools)
+    assert get_revisions(definitions) == revisions
+    assert list_scripts(definitions) <= json.loads(_pool_revision.CODE_REVISIONS.read_text()).keys()

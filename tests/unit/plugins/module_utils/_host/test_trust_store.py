@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import base64
-import json
 import os
 from unittest import mock
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _trust_store, _users
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _agent, _trusting_agent
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _agent, _machine, _model, _preparation
 
 OLD = {"quorate-old-0000000000000000.crt": "old\n"}
 NEW = {"quorate-new-1111111111111111.crt": "new\n"}
@@ -74,26 +72,37 @@ def test_host_without_a_store_fails_only_with_cas(monkeypatch):
 
 
 def start_agent(monkeypatch, definition):
-    """Return a running agent, and a client whose Secret has this definition and another agent."""
+    """Return the agent of a running machine, and a client whose Secret has this definition as the revision b."""
     monkeypatch.setattr(_files, "read_json", lambda _path: {"pool": "web", "revision": "a", "definition": {}})
-    data = {"agent.zip": b"other", "definition.json": json.dumps(definition).encode()}
-    client = mock.Mock()
-    client.request.return_value = {"data": {name: base64.b64encode(value) for name, value in data.items()}}
-    return _trusting_agent.TrustingAgent(), client
+    for name in ("refuse_other_runtime", "refuse_other_ca"):
+        monkeypatch.setattr(_machine, name, mock.Mock())
+    monkeypatch.setattr(_preparation, "prepare", mock.Mock())
+    # The first step that downloads.
+    monkeypatch.setattr(_machine, "install_packages", mock.Mock(side_effect=SystemExit))
+    agent, client = _agent.PoolAgent(), mock.Mock()
+    monkeypatch.setattr(agent, "_connect", mock.Mock(return_value=client))
+    monkeypatch.setattr(agent, "_fetch_definition", lambda _client: {"revision": "b", "system": {}, **definition})
+    return agent, client
 
 
+def release(agent, client):
+    agent._follow_release(client, {"metadata": {"labels": {_model.RELEASE: "b", _model.RELEASED_AT: "1"}}})
+
+
+def join(agent, _client):
+    agent._join_pool()
+
+
+@pytest.mark.parametrize("step", [join, release])
 @pytest.mark.parametrize(("definition", "trusted"), [({"trusted_cas": NEW}, ["foreign", "new"]), ({}, ["foreign"])])
-def test_agent_changes_the_store_before_another_agent_replaces_it(store, monkeypatch, tmp_path, definition, trusted):
-    monkeypatch.setattr(_agent, "AGENT_PATH", str(tmp_path / "agent.zip"))
-    monkeypatch.setattr(_agent, "restart", mock.Mock(side_effect=SystemExit))
-    agent, client = start_agent(monkeypatch, definition)
+def test_agent_changes_the_store_before_any_download(store, monkeypatch, step, definition, trusted):
     with pytest.raises(SystemExit):
-        agent._fetch_definition(client)
+        step(*start_agent(monkeypatch, definition))
     assert store.read() == trusted
 
 
 def test_machine_that_leaves_loses_the_cas(store, monkeypatch):
-    monkeypatch.setattr(_agent.PoolAgent, "_leave", mock.Mock(side_effect=SystemExit))
+    monkeypatch.setattr(_machine, "reset", mock.Mock(side_effect=SystemExit))
     agent, client = start_agent(monkeypatch, {})
     with pytest.raises(SystemExit):
         agent._leave(client)
@@ -103,7 +112,6 @@ def test_machine_that_leaves_loses_the_cas(store, monkeypatch):
 def test_agent_renews_its_certificates_while_the_store_fails(store, monkeypatch):
     store.script.write_text("exit 1")
     monkeypatch.setattr(_agent.PoolAgent, "_renew_certificates", renew := mock.Mock())
-    agent, client = start_agent(monkeypatch, {"trusted_cas": NEW})
     with pytest.raises(_host.HostError):
-        agent._fetch_definition(client)
+        release(*start_agent(monkeypatch, {"trusted_cas": NEW}))
     renew.assert_called_once()

@@ -1,10 +1,6 @@
-# Copyright: (c) 2026, quorate.kubernetes contributors
-# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-# SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: computes a digest of what a Python program does, and not of how it is written.
+"""Computes digests of what a Python program does, and not of how it is written.
 
 Comments, docstrings, formatting, the types of functions, and definitions that the program never names do not count.
-The digest only decides when a pool gets a new revision. Hosts always run the real source.
 """
 
 from __future__ import annotations
@@ -20,14 +16,12 @@ class SourceModule:
     """A parsed file of a program.
 
     Attributes:
-        source: its unchanged text.
         imports: the full dotted name of each name that it imports at run time.
         statements: its statements at the top level, except imports.
     """
 
     def __init__(self, source: str) -> None:
         tree = _DocumentationRemover().visit(ast.parse(source))
-        self.source = source
         self.imports = _map_imports(tree)
         self.statements: list[ast.stmt] = [
             statement for statement in tree.body if not isinstance(statement, (ast.Import, ast.ImportFrom))
@@ -70,15 +64,17 @@ def _list_imports(tree: ast.AST) -> Iterator[tuple[str, str]]:
                 yield alias.asname or alias.name, prefix + alias.name
 
 
-def compute_digest(modules: Mapping[str, SourceModule]) -> str:
-    """Compute the digest of a program from its modules, by their dotted names. Every Python gives the same one."""
+def compute_digests(sources: Mapping[str, str]) -> dict[str, str]:
+    """Compute a digest of the used code in each module of a program, by dotted name. Every Python gives the same."""
+    modules = {name: SourceModule(source) for name, source in sources.items()}
     references = _find_used_statements(modules)
-    content = []
-    for name in sorted(modules):
-        used = [statement for statement in modules[name].statements if statement in references]
+    digests = {}
+    for name, module in modules.items():
+        used = [statement for statement in module.statements if statement in references]
         # The references stand for the imports.
-        content += [[name, _to_plain_data(statement), references[statement]] for statement in used]
-    return hashlib.sha256(json.dumps(content, sort_keys=True).encode()).hexdigest()
+        content = [[_to_plain_data(statement), references[statement]] for statement in used]
+        digests[name] = hashlib.sha256(json.dumps(content, sort_keys=True).encode()).hexdigest()[:16]
+    return digests
 
 
 def _find_used_statements(modules: Mapping[str, SourceModule]) -> dict[ast.stmt, list[str]]:

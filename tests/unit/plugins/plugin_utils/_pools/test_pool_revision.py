@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _pool_revision
 from tests.checkout import ROOT
 
 UNIT = (ROOT / "roles/workers/templates/kubelet.service.j2").read_text()
@@ -20,9 +20,11 @@ COMMENT = next(line for line in UNIT.splitlines(keepends=True) if line.startswit
     ],
 )
 def test_revision(unit, is_same):
-    before, after = (_objects.compute_revision({"components": [{"unit": text}]}, "agent") for text in (UNIT, unit))
+    before, after = (_pool_revision.compute({"components": [{"unit": text}]}) for text in (UNIT, unit))
     assert (before == after) == is_same
 
 
-def test_another_agent_makes_a_new_revision():
-    assert _objects.compute_revision({}, "old") != _objects.compute_revision({}, "new")
+def test_script_of_a_user_counts_as_it_is_written():
+    files = [{"path": "/usr/local/bin/host_metrics.py", "content": text} for text in ("old", "new")]
+    before, after = (_pool_revision.compute({"components": [{"files": [file]}]}) for file in files)
+    assert before != after

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _code_digest
+from tests.gate import code_digest
 
 FUNCTION = "def f(a, b=1):\n    return ['x' + a, f'{a!r} {b:>3}']\n"
 
 
 def compute_digest(main, library):
     sources = {"__main__": main, "p.library": library, "p.facade": "from p.library import A"}
-    return _code_digest.compute_digest({name: _code_digest.SourceModule(text) for name, text in sources.items()})
+    return code_digest.compute_digests(sources)
 
 
 @pytest.mark.parametrize(
@@ -60,3 +60,8 @@ def test_the_origin_of_a_name_counts():
     assert compute_digest("from os.path import join\njoin()", "") != compute_digest(
         "from shlex import join\njoin()", ""
     )
+
+
+def test_two_imports_with_one_name_are_refused():
+    with pytest.raises(ValueError, match="both imported as join"):
+        compute_digest("from os.path import join\ndef late():\n    from shlex import join", "")
