@@ -41,6 +41,7 @@ RELEASES: Mapping[str, Mapping[str, Any]] = {
     "04619ce2": {"etcd_snapshot_randomized_delay": DELAY},
     "4416c80f": {"etcd_snapshot_randomized_delay": DELAY},
     "2195d259": {"etcd_snapshot_randomized_delay": DELAY},
+    "ec3db900": {"etcd_snapshot_randomized_delay": DELAY},
 }
 # Later releases have the lock of the cluster, its history, and the remote.
 WITHOUT_REMOTE = ("94307ed6", "679dc41d")
@@ -48,11 +49,11 @@ WITHOUT_REMOTE = ("94307ed6", "679dc41d")
 WITH_OLDER_RUNC = ("679dc41d",)
 WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
 # Their units differ from those of today only in what needs no restart.
-WITHOUT_RESTART = ("4416c80f", "2195d259")
-# Its new clusters reserve resources, so status does not advise that.
-WITH_RESERVED_RESOURCES = ("2195d259",)
+WITHOUT_RESTART = ("4416c80f", "2195d259", "ec3db900")
+# Their new clusters reserve resources, so status does not advise that.
+WITH_RESERVED_RESOURCES = ("2195d259", "ec3db900")
 # Their rotations end with a backup, so their latest snapshot has the Secret `after`.
-WITH_BACKUP_AFTER_ROTATION = ("4416c80f", "2195d259")
+WITH_BACKUP_AFTER_ROTATION = ("4416c80f", "2195d259", "ec3db900")
 
 
 @dataclass(frozen=True)
