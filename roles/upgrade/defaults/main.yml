@@ -34,4 +34,4 @@ upgrade_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ 
 upgrade_pki_passphrase: "{{ pki_passphrase | default('') }}"
 
 # No settings: the playbooks of the collection pass these parameters to the role.
-__upgrade_repairs_canary: false  # whether no other node restarts
+__upgrade_allows_repair: false  # whether the run may go on to restart a canary that it cannot test

@@ -26,4 +26,10 @@
       This run cannot test it: the host was unreachable, has failed, or could not read its Node. The upgrade may be the cause.
       If it is still broken, repair it, such as by a run with --limit {{ __upgrade_untested | join(',') }}. Then run the same command again.
       To go on without the test, add --limit 'all:!{{ __upgrade_untested | join(':!') }}'. See docs/upgrade-canary.md#the-canary-fails.
-  when: __upgrade_untested | length > 0 and not __upgrade_repairs_canary
+  vars:
+    __upgrade_untested: "{{ query('quorate.kubernetes.untested_canaries', *__upgrade_read.canaries) }}"
+    __upgrade_restarting: "{{ lookup('quorate.kubernetes.plan', 'order.restart_nodes.hosts') }}"
+  when:
+    - __upgrade_untested | length > 0
+    # A run that restarts no other node may repair the canary.
+    - not (__upgrade_allows_repair and __upgrade_restarting is subset(__upgrade_untested))

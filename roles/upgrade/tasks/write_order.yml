@@ -1,7 +1,7 @@
 ---
 - name: Write the order of the changes to a file
   ansible.builtin.copy:
-    content: "{{ __upgrade_order | to_nice_json }}\n"
+    content: "{{ lookup('quorate.kubernetes.plan', 'order.steps') | to_nice_json }}\n"
     dest: "{{ upgrade_plan_file }}"
     mode: "0600"
   delegate_to: localhost  # a file of the control node
