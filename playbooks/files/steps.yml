@@ -1,9 +1,10 @@
 ---
 # The steps of the stages, in their order. A step without hosts is neither loaded nor announced.
+# After a change, run `make docs`: each role shows its steps at the top of its tasks/main.yml.
 #
 # run        ROLE/TASKS
 # hosts      a field of the plan, see plugins/plugin_utils/_run/_model.py. These hosts take the step together
-# each       likewise, but one after the other
+# each       likewise, but one host at a time: see _queue_turns in plugins/plugin_utils/_run/_steps.py
 # once       likewise, but only the first one that has answered, because the step works on the whole cluster
 # needs      a field of the plan that has to be true or filled. unless is the opposite
 # instance   events, for the etcd for Events

@@ -1,6 +1,8 @@
 """Generate the reference documentation: PYTHONPATH=collections python -m tests.gate.pages (make docs).
 
 - roles/*/README.md: the table of variables, from meta/argument_specs.yml. The text above the table is written by hand.
+- roles/*/tasks/main.yml: the comment with the steps of the role. Also their table in a README.md that has one: see role_steps.py.
+- roles/pki/tasks/certificates.yml: the table of certificates in its comment.
 - roles/status/README.md: also the table of the checks of the playbook status.
 - docs/reference/variables.md and versions.md: the whole page.
 - docs/reference/playbooks.md: the table of playbooks, from the comment at the top of each.
@@ -28,7 +30,7 @@ import yaml
 from plugins.module_utils import _component_table, _reservations
 from plugins.plugin_utils._inventory import _size_table
 from tests.cluster import cis
-from tests.gate import changelog, default_versions, fixed_settings, moved, released_names, variable_page
+from tests.gate import changelog, default_versions, fixed_settings, moved, released_names, role_steps, variable_page
 
 HEADING = "## Variables"
 TABLE = "| variable | type | default | meaning |"
@@ -116,6 +118,18 @@ def rendered(role: Path) -> str:
         TABLE
     )
     return by_hand + table + linked(rows, directory=role)
+
+
+def with_steps(role: Path, readme: str) -> dict[Path, str]:
+    """The README.md and tasks/main.yml of a role, with its current steps. A role that runs alone has none."""
+    pages = {role / "README.md": readme}
+    playbook = role_steps.find_playbook(role)
+    if playbook:
+        tasks = role / "tasks/main.yml"
+        pages[tasks] = role_steps.with_overview(tasks.read_text(encoding="utf-8"), role=role, playbook=playbook)
+        if role_steps.HEADING in readme:
+            pages[role / "README.md"] = with_table(readme, role_steps.HEADING, role_steps.list_rows(role, playbook))
+    return pages
 
 
 def with_checks(text: str) -> str:
@@ -355,7 +369,7 @@ def generated() -> dict[Path, str]:
     roles = sorted(path.parent.parent for path in (ROOT / "roles").glob("*/meta/argument_specs.yml"))
     modules = [document(path, "DOCUMENTATION") for path in sorted(ROOT.glob("plugins/modules/[a-z]*.py"))]
     pages = {
-        **{role / "README.md": rendered(role) for role in roles},
+        **{path: text for role in roles for path, text in with_steps(role, rendered(role)).items()},
         REFERENCE / "variables.md": variable_page.page(variable_rows(roles)),
         REFERENCE / "versions.md": versions(),
         ROOT / "CHANGELOG.md": linked(changelog.render(ROOT / "changelogs"), directory=ROOT),
@@ -369,6 +383,7 @@ def generated() -> dict[Path, str]:
         REFERENCE / "sizes.md": with_sizes,
         ROOT / "docs/resources.md": with_reservations,
         REFERENCE / "cis.md": with_checks,
+        ROOT / "roles/pki/tasks/certificates.yml": role_steps.with_certificates,
         ROOT / "roles/status/README.md": with_status_checks,
         ROOT / "docs/settings.md": lambda text: with_table(text, fixed_settings.HEADING, fixed_settings.list_rows()),
     }

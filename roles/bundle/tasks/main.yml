@@ -1,4 +1,16 @@
 ---
+# Collects all that an inventory needs without Internet access. The playbooks `bundle` and `check_bundle` use it.
+#
+# The work begins in playbooks/bundle.yml, and not here. It uses the role in these steps, between those of other roles.
+# A step runs only if a host needs it.
+#
+#   STEP                                        HOSTS     TASK FILE     MODULES
+#   Prepare the bundle                          together  prepare.yml   bundle
+#   Download the packages of the distributions  together  packages.yml  package_repository
+#   Write the archive                           together  write.yml     bundle
+#
+# `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
+
 - name: Refuse to run without the playbook
   ansible.builtin.fail:
     msg: >-

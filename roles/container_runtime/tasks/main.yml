@@ -1,4 +1,17 @@
 ---
+# Defines the unit of the container runtime, and a unit that imports image archives. The role workers starts them.
+# Needs the facts `cluster_topology` and `host_observation`, and the binaries of the role artifacts.
+#
+# The work begins in playbooks/site.yml, and not here. It uses the role in these steps, between those of other roles.
+# A step runs only if a host needs it.
+#
+#   STEP              HOSTS       TASK FILE                             MODULES
+#   Compare the node  together    workers/tasks/plan.yml                component_plan
+#   Start the node    together    workers/tasks/start_or_leave_out.yml  components
+#   Restart the node  in batches  workers/tasks/start.yml               components
+#
+# `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
+
 - name: Refuse to run without the playbook
   ansible.builtin.fail:
     msg: >-

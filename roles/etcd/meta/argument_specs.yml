@@ -6,6 +6,7 @@ argument_specs:
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Runs etcd as the unit C(etcd), with TLS on every listener and client certificates everywhere.
+      - The module C(components) starts and restarts the unit. C(etcd_member) changes the member list, and C(etcd_quorum) says whether a member may stop.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
   inventory:
     short_description: No tasks. Lists the variables to set in the inventory

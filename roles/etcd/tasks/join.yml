@@ -1,4 +1,5 @@
 ---
+# A new member joins a running cluster. One host at a time runs this file, because its step has the key "each" in playbooks/files/steps.yml.
 - name: Add this host as a learner
   quorate.kubernetes.etcd_member:
     name: "{{ inventory_hostname }}"

@@ -5,7 +5,7 @@ argument_specs:
     version_added: 1.0.0
     author: quorate.kubernetes contributors (@quorate)
     description:
-      - Defines the unit C(flanneld) of each node, and the CNI configuration. The role workers applies them.
+      - Defines the unit C(flanneld) of each node, and the CNI configuration. The role workers applies them, with the module C(components).
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
   inventory:
     short_description: No tasks. Lists the variables to set in the inventory

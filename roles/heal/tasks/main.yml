@@ -1,4 +1,27 @@
 ---
+# Asks every etcd member for its status, and decides whether members are replaced. The playbook `heal` uses its entry points in their order.
+# Changes nothing if that is not safe, for example without quorum.
+#
+# The work begins in playbooks/heal.yml, and not here. It uses the role in these steps, between those of other roles.
+# A step runs only if a host needs it.
+#
+#   STEP                                                         HOSTS     TASK FILE          MODULES
+#   Query every etcd member for its status                       together  etcd_status.yml    etcd_info
+#   Decide whether members are replaced                          once      decide.yml         etcd_healing, run_plan
+#   Create spares with the hook new_spare, if there are too few  together  make_spares.yml    topology, set_fact, run_check, cluster_lock, witness, run_plan,
+#                                                                                             etcd_healing
+#   Decide again with the new spares                             together  decide_again.yml   topology, set_fact, run_check, etcd_info, etcd_healing, run_plan
+#   Cancel the replacement of members that answer again          together  cancel.yml         topology, set_fact, run_check, cluster_lock, witness, etcd_info,
+#                                                                                             etcd_healing
+#   Observe the host                                             together  observe.yml        host_facts
+#   Choose the spares                                            once      choose_spares.yml  etcd_spares, topology, set_fact, run_check, cluster_lock, witness,
+#                                                                                             run_plan, etcd_healing
+#   Record which spare replaces which member                     once      record.yml         etcd_healing
+#   Record that the members have joined                          once      record_rejoin.yml  etcd_healing
+#   Report the replacements                                      once      report.yml         etcd_healing
+#
+# `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
+
 - name: Refuse to run without the playbook
   ansible.builtin.fail:
     msg: >-

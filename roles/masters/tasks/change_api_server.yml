@@ -1,4 +1,6 @@
 ---
+# One master at a time runs this file, because its step has the key "each" in playbooks/files/steps.yml.
+# The next one begins only after this API server is ready again. If it does not become ready, the run stops.
 - name: Ask whether this API server is ready
   ansible.builtin.import_tasks: ask_own_api_server.yml
 

@@ -3,6 +3,7 @@ argument_specs:
   main:
     short_description: Cannot run alone. Use the playbook site to install the certificates of a host and the CA bundles that it trusts
     description:
+      - Creates the CAs on the control node, issues the certificates of the hosts, and writes the kubeconfigs.
       - Each key is created on its host and never leaves it. The control node signs the certificate. If nothing has to change, the host is not contacted.
   inventory:
     short_description: No tasks. Lists the variables to set in the inventory

@@ -1,4 +1,17 @@
 ---
+# Publishes the pools of `cluster_pools`, updates their nodes, and writes their user data. The playbooks `site`, `upgrade` and `user_data` use it.
+#
+# The work begins in playbooks/site.yml, and not here. It uses the role in these steps, between those of other roles.
+# A step runs only if a host needs it.
+#
+#   STEP                                               HOSTS  TASK FILE          MODULES
+#   Check that deleted pools have no nodes             once   check_deleted.yml  nodes_info
+#   Delete the pools that the inventory no longer has  once   delete.yml         nodes_info, pool_definitions, manifests
+#   Update the pools                                   once   update.yml         manifests, pool_definitions, nodes_info, summary, node, cluster_info,
+#                                                                                applications_info, pool_nodes, smoke_test
+#
+# `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
+
 - name: Refuse to run without the playbook
   ansible.builtin.fail:
     msg: >-

@@ -1,4 +1,15 @@
 ---
+# Creates the objects of a snapshot that a running cluster lacks. The playbook `restore_objects` uses it.
+# `restore_snapshot` names the snapshot. By default it is the latest one.
+#
+# The work begins in playbooks/restore_objects.yml, and not here. It uses the role in these steps, between those of other roles.
+# A step runs only if a host needs it.
+#
+#   STEP                             HOSTS  TASK FILE  MODULES
+#   Restore objects from a snapshot  once   run.yml    snapshot_objects, restored_objects
+#
+# `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
+
 - name: Refuse to run without the playbook
   ansible.builtin.fail:
     msg: >-

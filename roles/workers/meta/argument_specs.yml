@@ -7,6 +7,7 @@ argument_specs:
     description:
       - Starts and restarts all components of a node, also on masters. It defines the units C(kubelet) and C(kube-proxy).
       - The roles node, container_runtime, load_balancer and flannel define the other components.
+      - The module C(components) writes their units and files. Masters restart one at a time, and then the workers in batches.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
   inventory:
     short_description: No tasks. Lists the variables to set in the inventory
