@@ -117,6 +117,7 @@ class Component(_Component, total=False):
     altered: list[str]  # files that somebody has changed or deleted
     drift: list[str]  # effects of its start that something has undone
     repairs: list[str]  # differences that are repaired without a start
+    effects: dict[str, str]  # on the network of pods, by the sentence in drift or repairs; see _effects.py
 
 
 class OverriddenSetting(TypedDict):

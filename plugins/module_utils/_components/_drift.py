@@ -18,30 +18,34 @@ import tarfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _effects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _system, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld, _rules
 
 FORWARDING_SYSCTL = "net.ipv4.ip_forward"
 """No pod is reachable without it, so a wrong value never counts as settled."""
 
+NEEDED_BY_PODS = (FORWARDING_SYSCTL, "net.bridge.bridge-nf-call-iptables", "br_netfilter")
+"""The kernel settings and modules without which pods are cut off."""
+
 KUBE_PROXY_SYSCTL_PREFIX = "net.netfilter.nf_conntrack_"
 """kube-proxy sets these at its start, from its own configuration."""
 
 
-def find_drift(name: str, record: Mapping[str, Any], *, pid: int = 0) -> list[str]:
-    """Return the drift of a running component, a sentence for each lost effect."""
+def find_drift(name: str, record: Mapping[str, Any], *, pid: int = 0) -> list[Difference]:
+    """Return the drift of a running component."""
     if name == _flanneld.COMPONENT:
         return _flanneld.describe_drift(pid)
     current = find_differences(name, record.get("files", []))
-    return [difference for difference in current if difference not in record.get("settled", [])]
+    return [difference for difference in current if difference.text not in record.get("settled", [])]
 
 
-def find_differences(name: str, files: Sequence[str]) -> list[str]:
+def find_differences(name: str, files: Sequence[str]) -> list[Difference]:
     """Describe how the host differs from what a start of the component with these files sets up."""
     table = _component_table.get_nftables_tables().get(name)
     if table:
-        return _check_nftables_table(table)
+        return [Difference(text) for text in _check_nftables_table(table)]
     if name in CHECKS:
         return list(CHECKS[name](files))
     return []
@@ -51,13 +55,12 @@ def find_settled_differences(name: str, files: Sequence[str]) -> list[str]:
     """Return the differences right after a start, which another start would not change."""
     if name == "kube-proxy" or name in _component_table.get_nftables_tables():
         return []
-    return [
-        difference for difference in find_differences(name, files) if not difference.startswith(f"{FORWARDING_SYSCTL} ")
-    ]
+    texts = [difference.text for difference in find_differences(name, files)]
+    return [text for text in texts if not text.startswith(f"{FORWARDING_SYSCTL} ")]
 
 
-def list_repairs(name: str, *, pid: int) -> list[str]:
-    """Describe what can be repaired while a component runs, a sentence each."""
+def list_repairs(name: str, *, pid: int) -> list[Difference]:
+    """Describe what can be repaired while a component runs."""
     return _flanneld.describe_repairs(pid) if name == _flanneld.COMPONENT else []
 
 
@@ -111,7 +114,7 @@ def _read_text(path: str) -> str:
     return (_files.read_file(path) or b"").decode("utf-8", "replace")
 
 
-def compare_kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[str]:
+def compare_kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[Difference]:
     """Describe each line of sysctl.d whose value the kernel lacks. Settings that cannot be set here are left out."""
     for line in lines:
         name, _equals, wanted = line.lstrip("-").partition("=")
@@ -129,7 +132,11 @@ def compare_kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> It
         except _host.HostError:
             continue
         if actual != wanted:
-            yield f"{name} is {actual} instead of {wanted}"
+            yield Difference(f"{name} is {actual} instead of {wanted}", _get_effect(name))
+
+
+def _get_effect(setting_or_module: str) -> str:
+    return _effects.CUT_OFF if setting_or_module in NEEDED_BY_PODS else _effects.NOT_ON_NETWORK
 
 
 def _normalize_spaces(text: str) -> str:
@@ -143,26 +150,27 @@ def _to_sysctl_path(name: str) -> str:
     return name
 
 
-def _check_sysctls(files: Sequence[str]) -> Iterator[str]:
+def _check_sysctls(files: Sequence[str]) -> Iterator[Difference]:
     return compare_kernel_settings(_read_lines(files, "/etc/sysctl.d"))
 
 
-def _check_proxy_rules(files: Sequence[str]) -> Iterator[str]:
-    yield from _rules.find_missing_proxy_rules(_read_lines(files, "/etc/kubernetes/kube-proxy"))
+def _check_proxy_rules(files: Sequence[str]) -> Iterator[Difference]:
+    for text in _rules.find_missing_proxy_rules(_read_lines(files, "/etc/kubernetes/kube-proxy")):
+        yield Difference(text, _effects.NO_SERVICES)
 
 
-def _check_modules(files: Sequence[str]) -> Iterator[str]:
+def _check_modules(files: Sequence[str]) -> Iterator[Difference]:
     wanted = _read_lines(files, "/etc/modules-load.d")
     for name in _system.find_unloaded_modules(wanted):
-        yield f"the kernel module {name} is not loaded"
+        yield Difference(f"the kernel module {name} is not loaded", _get_effect(name))
 
 
-def _check_swap(_files_of_component: Sequence[str]) -> Iterator[str]:
+def _check_swap(_files_of_component: Sequence[str]) -> Iterator[Difference]:
     if len((_files.read_file("/proc/swaps") or b"").splitlines()) > 1:
-        yield "swap is on"
+        yield Difference("swap is on")
 
 
-def _check_images(files: Sequence[str]) -> Iterator[str]:
+def _check_images(files: Sequence[str]) -> Iterator[Difference]:
     """Describe the imported images that the runtime no longer has. A node without a registry cannot pull them."""
     unit_lines = _read_lines(files, "/etc/systemd/system")
     import_commands = [line.partition("=")[2].split() for line in unit_lines if line.startswith("ExecStart=")]
@@ -180,7 +188,7 @@ def _check_images(files: Sequence[str]) -> Iterator[str]:
         archive = command[-1]
         for name in read_image_names(archive):
             if _strip_docker_hub(name) not in present:
-                yield f"the image {name} is missing"
+                yield Difference(f"the image {name} is missing")
 
 
 def _strip_docker_hub(image: str) -> str:
@@ -204,7 +212,7 @@ def read_image_names(archive: str) -> list[str]:
     return [name for name in names if re.match(r"[^/]+\.[^/]+/", name)]
 
 
-CHECKS: Mapping[str, Callable[[Sequence[str]], Iterator[str]]] = {
+CHECKS: Mapping[str, Callable[[Sequence[str]], Iterator[Difference]]] = {
     "container-images": _check_images,
     "kube-proxy": _check_proxy_rules,
     "kubernetes-swap-off": _check_swap,

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _units
 
@@ -47,5 +47,6 @@ def mark_stale_network(
     if reason:
         affected = {*_component_table.list_pod_network_components(), "kubelet"}
         for name in affected.intersection(recorded, components):
-            result[name] = {**components[name], "drift": [reason]}
+            effects = {**components[name].get("effects", {}), reason: _effects.CUT_OFF}
+            result[name] = {**components[name], "drift": [reason], "effects": effects}
     return result

@@ -133,8 +133,12 @@ def _observe_component(
         "repairs": [],
     }
     if record and state.active == "active":
-        component["drift"] = _drift.find_drift(name, record, pid=state.pid)
-        component["repairs"] = _drift.list_repairs(name, pid=state.pid)
+        drift = _drift.find_drift(name, record, pid=state.pid)
+        repairs = _drift.list_repairs(name, pid=state.pid)
+        component["drift"] = [difference.text for difference in drift]
+        component["repairs"] = [difference.text for difference in repairs]
+        if effects := {text: effect for text, effect in (*drift, *repairs) if effect}:
+            component["effects"] = effects
         if state.pid:
             component["program_digest"] = _overrides.compute_binary_digest(state.pid)
             component["deviations"] = _find_deviations(name, state.pid, component)

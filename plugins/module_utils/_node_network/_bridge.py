@@ -14,6 +14,7 @@ import ipaddress
 from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import NamedTuple
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _netlink, _network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _pods, _reservations
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import (
@@ -34,6 +35,7 @@ class Repair(NamedTuple):
     text: str
     apply: Callable[[], None]
     item: str = ""
+    effect: str = _effects.CUT_OFF
 
 
 class PodInterface(NamedTuple):
@@ -124,7 +126,8 @@ def _plan_gateway_repair(
     foreign = [address for address in competing if address != gateway]
     replace = functools.partial(_replace_addresses, bridge, competing, gateway)
     if foreign:
-        yield Repair(f"the bridge {bridge.name} has the address {foreign[0]}, but should have only {gateway}", replace)
+        text = f"the bridge {bridge.name} has the address {foreign[0]}, but should have only {gateway}"
+        yield Repair(text, replace, effect=_effects.NO_NEW_PODS)
     elif gateway not in present:
         yield Repair(f"the bridge {bridge.name} lacks its address {gateway}", replace)
     elif not kernel.has_route(str(gateway.network), bridge):
@@ -150,14 +153,14 @@ def _plan_mtu_repairs(
     pods = _find_pod_interfaces(differing, subnets)
     repairable = {port: pod for port, pod in pods.items() if pod.can_change_mtu}
     for port, pod in repairable.items():
-        text = describe_mtu_difference("running pods", port.mtu, wanted)
-        yield Repair(text, functools.partial(_set_mtu, port, pod, wanted), port.name)
+        text, effect = describe_mtu_difference("running pods", port.mtu, wanted)
+        yield Repair(text, functools.partial(_set_mtu, port, pod, wanted), port.name, effect=effect)
     # A bridge follows its smallest port, until somebody sets its MTU.
     smallest = min(port.mtu for port in ports)
     bridge_mtu = min(smallest, wanted)
     if not repairable and bridge.mtu != bridge_mtu:
-        text = describe_mtu_difference(f"the bridge {bridge.name}", bridge.mtu, bridge_mtu)
-        yield Repair(text, functools.partial(_netlink.set_mtu, bridge, bridge_mtu))
+        text, effect = describe_mtu_difference(f"the bridge {bridge.name}", bridge.mtu, bridge_mtu)
+        yield Repair(text, functools.partial(_netlink.set_mtu, bridge, bridge_mtu), effect=effect)
 
 
 def _find_pod_interfaces(

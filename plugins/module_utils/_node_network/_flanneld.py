@@ -18,6 +18,8 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
     _files,
     _host,
@@ -58,7 +60,7 @@ The first pod of a node sets up the bridge.
 REPAIR_ROUNDS = 5
 """One repair uncovers the next: a new bridge lacks its address."""
 
-Difference = TypeVar("Difference", Drift, Repair)
+Found = TypeVar("Found", Drift, Repair)
 
 
 class NodeNetwork:
@@ -107,10 +109,11 @@ class NodeNetwork:
         # Read the store again, because a node may have left or changed meanwhile.
         return _keep_persistent(differences, lambda: compare(read_kernel_network(), read_store()), seconds=0)
 
-    def find_missing_rules(self) -> list[str]:
+    def find_missing_rules(self) -> list[Difference]:
         if self.config is None:
             return []
-        return _rules.find_missing_flannel_rules(self.config, self.subnets, forwards=self._has_forward_rules)
+        texts = _rules.find_missing_flannel_rules(self.config, self.subnets, forwards=self._has_forward_rules)
+        return [Difference(text, _effects.NO_OTHER_NETWORKS) for text in texts]
 
     def plan_repairs(self) -> list[Repair]:
         """Return the repairs for the differences that do not go away by themselves."""
@@ -126,8 +129,8 @@ class NodeNetwork:
         if self.config:
             yield from _plan_tunnel_repairs(self.config, self.subnets, state)
             if self.config.nftables and os.path.exists(_model.NFTABLES_SCRIPT):
-                for text in _rules.find_missing_script_rules(self.subnets, forwards=self._has_forward_rules):
-                    yield Repair(text, _rules.run_script)
+                for text, effect in _rules.find_missing_script_rules(self.subnets, forwards=self._has_forward_rules):
+                    yield Repair(text, _rules.run_script, effect=effect)
         if cni is None:
             return
         reserved = _reservations.read(cni)
@@ -145,8 +148,8 @@ class NodeNetwork:
             return
         leaked = _reservations.find_leaked(cni, in_subnets)
         if leaked:
-            text = _reservations.describe_leak(cni, self.subnets.gateways, in_subnets, leaked)
-            yield Repair(text, functools.partial(_reservations.release, cni, leaked))
+            text, effect = _reservations.describe_leak(cni, self.subnets.gateways, in_subnets, leaked)
+            yield Repair(text, functools.partial(_reservations.release, cni, leaked), effect=effect)
 
 
 def _plan_tunnel_repairs(
@@ -157,15 +160,17 @@ def _plan_tunnel_repairs(
     for name, link in state.links.items():
         if name in wanted_mtus:
             if link.mtu != wanted_mtus[name]:
-                text = _tunnel_plan.describe_mtu_difference(f"the interface {name}", link.mtu, wanted_mtus[name])
-                yield Repair(text, functools.partial(_netlink.set_mtu, link, wanted_mtus[name]))
+                subject = f"the interface {name}"
+                text, effect = _tunnel_plan.describe_mtu_difference(subject, link.mtu, wanted_mtus[name])
+                yield Repair(text, functools.partial(_netlink.set_mtu, link, wanted_mtus[name]), effect=effect)
         elif has_all_tunnels and _model.VXLAN_TUNNEL.fullmatch(name):
-            yield Repair(f"the interface {name} of a former VNI is left over", functools.partial(_netlink.delete, link))
+            text = f"the interface {name} of a former VNI is left over"
+            yield Repair(text, functools.partial(_netlink.delete, link), effect=_effects.HARMLESS)
 
 
 def _keep_persistent(
-    differences: list[Difference], compare: Callable[[], Iterable[Difference]], *, seconds: float
-) -> list[Difference]:
+    differences: list[Found], compare: Callable[[], Iterable[Found]], *, seconds: float
+) -> list[Found]:
     """Repeat a comparison for some seconds, and return those of the differences that it finds every time."""
 
     def are_gone() -> bool:
@@ -221,26 +226,25 @@ def _read_network(pid: int) -> NodeNetwork | None:
     return NodeNetwork(subnets, flags, _store.open_store(flags, environment))
 
 
-def describe_drift(pid: int) -> list[str]:
-    """Return a sentence for each thing that is lost or wrong, and that flanneld sets up only at its start."""
+def describe_drift(pid: int) -> list[Difference]:
+    """Describe each thing that is lost or wrong, and that flanneld sets up only at its start."""
     network = _read_network(pid)
     if network is None:
         state = "damaged" if os.path.exists(_model.SUBNET_FILE) else "missing"
-        return [f"{_model.SUBNET_FILE} is {state}"]
+        return [Difference(f"{_model.SUBNET_FILE} is {state}", _effects.CUT_OFF)]
     ready_seconds = 0.0
     with contextlib.suppress(OSError):
         ready_seconds = abs(time.time() - os.path.getmtime(_model.SUBNET_FILE))
     timeout = max(SETTLE_SECONDS, START_SECONDS - ready_seconds)
-    texts = [drift.text for drift in network.find_drift(seconds=timeout)]
-    return _deduplicate(texts + network.find_missing_rules())
+    return _deduplicate([*network.find_drift(seconds=timeout), *network.find_missing_rules()])
 
 
-def describe_repairs(pid: int) -> list[str]:
-    """Return a sentence for each difference that a restart of flanneld would not correct."""
+def describe_repairs(pid: int) -> list[Difference]:
+    """Describe each difference that a restart of flanneld would not correct."""
     network = _read_network(pid)
     if network is None:
         return []
-    return _deduplicate(step.text for step in network.plan_repairs())
+    return _deduplicate(network.plan_repairs())
 
 
 def find_outdated_pods() -> Iterator[tuple[str, str]]:
@@ -255,8 +259,8 @@ def find_outdated_pods() -> Iterator[tuple[str, str]]:
         yield reason, ""
 
 
-def _deduplicate(texts: Iterable[str]) -> list[str]:
-    return list(dict.fromkeys(texts))
+def _deduplicate(found: Iterable[Drift | Repair | Difference]) -> list[Difference]:
+    return list(dict.fromkeys(Difference(one.text, one.effect) for one in found))
 
 
 def prepare_start(pid: int) -> None:
@@ -287,7 +291,7 @@ def repair(pid: int) -> None:
         if not steps:
             return
         errors = _apply_repairs(steps)
-    remaining = _deduplicate(step.text for step in network.plan_repairs())
+    remaining = [difference.text for difference in _deduplicate(network.plan_repairs())]
     if not remaining:
         return
     cause = errors[0] if errors else "Other software undoes the repair. Keep it from the interfaces and rules of pods."

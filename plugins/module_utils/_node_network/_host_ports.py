@@ -17,6 +17,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _pods, _rules
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._bridge import Repair
@@ -88,16 +89,20 @@ def plan_repairs(cni: _model.CniConfig, subnets: _model.NodeSubnets) -> Iterator
 
     for sandbox in without_rules.values():
         if is_ready.get(sandbox.id):
-            state = f"still in {former_backend}" if sandbox.id in left_over else "missing"
+            if sandbox.id in left_over:
+                state, effect = f"still in {former_backend}", _effects.HARMLESS
+            else:
+                state, effect = "missing", _effects.NO_HOST_PORTS
             restore = functools.partial(_restore_rules, sandbox)
-            yield Repair(f"the rules for the hostPorts of running pods are {state}", restore, sandbox.id)
+            yield Repair(f"the rules for the hostPorts of running pods are {state}", restore, sandbox.id, effect=effect)
 
     # The rules of a running pod leave the former backend only when the current one has them.
     moved = {sandbox.id for sandbox in sandboxes if reader.has_rules(sandbox)}
     for sandbox_id in sorted(left_over):
         if sandbox_id in moved or not is_ready.get(sandbox_id):
             delete = functools.partial(_delete_rules, sandbox_id, cni.name, former_backend)
-            yield Repair(f"a rule for hostPorts is left over in {former_backend}", delete, sandbox_id)
+            text = f"a rule for hostPorts is left over in {former_backend}"
+            yield Repair(text, delete, sandbox_id, effect=_effects.HARMLESS)
 
 
 def _find_sandboxes(cni: _model.CniConfig) -> Iterator[_Sandbox]:

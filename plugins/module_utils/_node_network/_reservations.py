@@ -14,6 +14,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Union
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _netlink
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _pods
 
@@ -79,12 +81,12 @@ def describe_leak(
     gateways: Sequence[_netlink.Interface],
     reserved: Mapping[Address, str],
     leaked: Mapping[Address, str],
-) -> str:
+) -> Difference:
     subject = "address is" if len(leaked) == 1 else "addresses are"
     text = f"{len(leaked)} leaked {subject} reserved in {cni.reservations} for pods that no longer exist"
     if any(_is_subnet_full(gateway, reserved) for gateway in gateways):
-        text += ", and no address is free"
-    return text
+        return Difference(f"{text}, and no address is free", _effects.NO_FREE_ADDRESS)
+    return Difference(text, _effects.FEWER_ADDRESSES)
 
 
 def _is_subnet_full(gateway: _netlink.Interface, reserved: Mapping[Address, str]) -> bool:

@@ -11,6 +11,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
 
@@ -58,16 +60,16 @@ def _check_flannel_iptables(subnets: _model.NodeSubnets, *, forwards: bool) -> I
             yield f"the forward rules of flannel are missing in {IPTABLES[version]}"
 
 
-def find_missing_script_rules(subnets: _model.NodeSubnets, *, forwards: bool) -> Iterator[str]:
+def find_missing_script_rules(subnets: _model.NodeSubnets, *, forwards: bool) -> Iterator[Difference]:
     """Describe the missing rules of NFTABLES_SCRIPT, which the unit of flanneld runs in the mode nftables."""
     if _is_chain_empty("ip flannel-ipv4", "loopback"):
-        yield "the rules that keep pods from the loopback addresses are missing"
+        yield Difference("the rules that keep pods from the loopback addresses are missing", _effects.OPEN_LOOPBACK)
     if not forwards:
         return
     for version in subnets.networks:
         rules = list_iptables_chain(version, "filter", "FORWARD") or ""
         if "-P FORWARD DROP" in rules and lacks_jump(version, "filter", "FORWARD", "FLANNEL-ACCEPT"):
-            yield f"{IPTABLES[version]} drops the packets that the node forwards"
+            yield Difference(f"{IPTABLES[version]} drops the packets that the node forwards", _effects.CUT_OFF)
 
 
 def run_script() -> None:

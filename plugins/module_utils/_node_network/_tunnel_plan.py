@@ -15,6 +15,8 @@ import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
     Announcements,
     Endpoint,
@@ -45,6 +47,7 @@ class Drift(NamedTuple):
     """
 
     text: str
+    effect: str = _effects.CUT_OFF
     tunnel: str = ""
     item: str = ""
 
@@ -107,9 +110,10 @@ def compute_tunnel_mtus(config: FlannelConfig, subnets: NodeSubnets, kernel: Ker
     return mtus
 
 
-def describe_mtu_difference(subject: str, actual: int, wanted: int) -> str:
-    comparison = "more" if actual > wanted else "less"
-    return f"the MTU of {subject} is {actual}, {comparison} than {wanted}"
+def describe_mtu_difference(subject: str, actual: int, wanted: int) -> Difference:
+    if actual > wanted:
+        return Difference(f"the MTU of {subject} is {actual}, more than {wanted}", _effects.LOST_PACKETS)
+    return Difference(f"the MTU of {subject} is {actual}, less than {wanted}", _effects.HARMLESS)
 
 
 def find_drift(
@@ -123,7 +127,8 @@ def find_drift(
     """Yield the differences that need a restart of flanneld. C(announced) is None if the store has not answered."""
     uplink = kernel.find_uplink(flags.get("iface", ""))
     if uplink and subnets.mtu != compute_pod_mtu(config, uplink):
-        yield Drift(describe_mtu_difference("new pods", subnets.mtu, compute_pod_mtu(config, uplink)))
+        text, effect = describe_mtu_difference("new pods", subnets.mtu, compute_pod_mtu(config, uplink))
+        yield Drift(text, effect)
     if announced and not announced.own:
         yield Drift("flanneld no longer announces the node to the others")
     for gateway in subnets.gateways:

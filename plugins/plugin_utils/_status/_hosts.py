@@ -8,10 +8,9 @@ One such cause can break several categories.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_UNIT
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -57,8 +56,6 @@ COMPONENT_CATEGORIES = {
 
 RUNNING = ("active", "reloading")
 UNIT_STATES = {"inactive": "is stopped", "failed": "has failed", CRASH_LOOP: "is in a crash loop"}
-
-NEEDED_BY_PODS = re.compile(r"^net\.ipv4\.ip_forward |^net\.bridge\.bridge-nf-call-iptables |module br_netfilter ")
 
 
 def check_observed(facts: ClusterFacts) -> Iterator[StatusFinding]:
@@ -180,24 +177,18 @@ def check_drift(facts: ClusterFacts) -> Iterator[StatusFinding]:
         if component == "kubelet":
             continue  # Its drift has the same cause as that of the pod network.
         if component == _component_table.POLICY_ENGINE:
-            what = f"no NetworkPolicy is enforced on {show_hosts(names)}: {drift}"
+            what = f"no NetworkPolicy is enforced on {show_hosts(names)}: {drift.text}"
             yield StatusFinding(BROKEN, NETWORK, what, site, names)
-        elif _affects_pod_network(component, drift):
+        elif drift.effect != _effects.NOT_ON_NETWORK:
             yield _pod_network.build_drift_finding(facts, drift, names)
         else:
-            yield StatusFinding(WARNING, HOSTS, f"{drift} on {show_hosts(names)}", site, names)
+            yield StatusFinding(WARNING, HOSTS, f"{drift.text} on {show_hosts(names)}", site, names)
     damaged = group_hosts((host.damage, name) for name, host in facts.hosts.items() if host.damage)
     for differences, names in damaged.items():
         what = f"{show_hosts(names)}: {differences[0]}"
         if len(differences) > 1:
             what += f", and {format_count(len(differences) - 1, 'more difference')}"
         yield StatusFinding(WARNING, HOSTS, what, format_playbook(facts, "site", "--check", "--diff"), names)
-
-
-def _affects_pod_network(component: str, drift: str) -> bool:
-    if component in _component_table.list_pod_network_components():
-        return True
-    return bool(NEEDED_BY_PODS.search(drift) or _pod_network.KUBE_PROXY_DRIFT.search(drift))
 
 
 def check_fitness(facts: ClusterFacts) -> Iterator[StatusFinding]:

@@ -15,6 +15,7 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
@@ -110,8 +111,8 @@ class HostState:
     clock_skew: float = 0.0
     free: float = math.inf
     snapshot: float = 0.0
-    drift: tuple[tuple[str, str], ...] = ()
-    repairs: tuple[str, ...] = ()
+    drift: tuple[tuple[str, Difference], ...] = ()
+    repairs: tuple[Difference, ...] = ()
     damage: tuple[str, ...] = ()
     subnet: str = ""
     subnet_ipv6: str = ""

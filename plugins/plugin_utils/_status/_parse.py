@@ -12,12 +12,13 @@ from __future__ import annotations
 import dataclasses
 import math
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation, _problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects, _host_observation, _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import list_deviations
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Unit
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
@@ -146,19 +147,24 @@ def parse_host(
 
 def _add_components(host: HostState, observation: Observation) -> HostState:
     units = {}
-    drift: list[tuple[str, str]] = []
-    repairs: list[str] = []
+    drift: list[tuple[str, Difference]] = []
+    repairs: list[Difference] = []
     process_differences: list[tuple[str, str]] = []
     for reported_name, component in observation["components"].items():
         name = sanitize_name(reported_name)
         if _should_run(component["unit"]):
             units[name] = sanitize_text(component["unit"]["active"])
-        drift.extend((name, what) for what in _sanitize_texts(component.get("drift")))
-        repairs.extend(_sanitize_texts(component.get("repairs")))
+        effects = component.get("effects", {})
+        drift.extend((name, difference) for difference in _parse_differences(component.get("drift", []), effects))
+        repairs.extend(_parse_differences(component.get("repairs", []), effects))
         process_differences.extend((name, sanitize_text(what)) for what in list_deviations(component, observation))
     return dataclasses.replace(
         host, units=units, drift=tuple(drift), repairs=tuple(repairs), deviations=tuple(process_differences)
     )
+
+
+def _parse_differences(texts: Sequence[str], effects: Mapping[str, str]) -> list[Difference]:
+    return [Difference(sanitize_text(text), effects.get(text, _effects.NOT_ON_NETWORK)) for text in texts]
 
 
 def _add_etcd_members(host: HostState, observation: Observation) -> HostState:

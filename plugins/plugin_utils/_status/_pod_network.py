@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import ipaddress
-import re
 import shlex
 from collections.abc import Collection, Iterator, Mapping
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._client import ETCD_ARGUMENTS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
     SUBNET_FILE,
@@ -35,40 +36,34 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
 MAX_PARTITIONS = 10
 NEARLY_FULL_SHARE = 0.8
 
-KUBE_PROXY_DRIFT = re.compile(r"rules of kube-proxy |table ip6? kube-proxy ")
-
-EFFECTS = (
-    (re.compile(r"no address is free"), BROKEN, "no pod can start on {}"),
-    (re.compile(r" leaked address"), WARNING, "fewer pods can start on {}"),
-    (re.compile(r"the MTU .* more than"), BROKEN, "pods on {} may lose large packets"),
-    (
-        re.compile(r"the MTU .* less than|is left over|are still in"),
-        WARNING,
-        "the pod network of {} differs from its settings",
-    ),
-    (re.compile(r"from the loopback addresses"), WARNING, "pods on {} may reach local ports of their node"),
-    (re.compile(r"hostPorts"), BROKEN, "hostPorts do not work on {}"),
-    (KUBE_PROXY_DRIFT, BROKEN, "Services do not work on {}"),
-    (re.compile(r"rules of flannel |table ip6? flannel-"), BROKEN, "pods on {} may not reach other networks"),
-    (re.compile(r"has the address .* should have only"), BROKEN, "new pods cannot start on {}"),
-    (re.compile(""), BROKEN, "pods on {} are cut off"),
-)
-"""What a difference that a node reports means for its pods. The first match counts."""
+EFFECTS = {
+    _effects.HARMLESS: (WARNING, "the pod network of {} differs from its settings"),
+    _effects.CUT_OFF: (BROKEN, "pods on {} are cut off"),
+    _effects.FEWER_ADDRESSES: (WARNING, "fewer pods can start on {}"),
+    _effects.NO_FREE_ADDRESS: (BROKEN, "no pod can start on {}"),
+    _effects.NO_NEW_PODS: (BROKEN, "new pods cannot start on {}"),
+    _effects.LOST_PACKETS: (BROKEN, "pods on {} may lose large packets"),
+    _effects.OPEN_LOOPBACK: (WARNING, "pods on {} may reach local ports of their node"),
+    _effects.NO_HOST_PORTS: (BROKEN, "hostPorts do not work on {}"),
+    _effects.NO_SERVICES: (BROKEN, "Services do not work on {}"),
+    _effects.NO_OTHER_NETWORKS: (BROKEN, "pods on {} may not reach other networks"),
+}
+"""The state and the words for each effect that a difference has on the pods of a node."""
 
 
-def build_drift_finding(facts: ClusterFacts, drift: str, names: tuple[str, ...]) -> StatusFinding:
+def build_drift_finding(facts: ClusterFacts, difference: Difference, names: tuple[str, ...]) -> StatusFinding:
     """Return the finding for a difference that some nodes report in their pod network."""
-    state, effect = next((state, effect) for pattern, state, effect in EFFECTS if pattern.search(drift))
+    state, effect = EFFECTS.get(difference.effect, EFFECTS[_effects.CUT_OFF])
     has_unregistered_node = bool(facts.api.nodes) and any(name not in facts.api.nodes for name in names)
     also = (NODES,) if state == BROKEN and has_unregistered_node else ()
-    what = f"{effect.format(show_hosts(names))}: {drift}"
+    what = f"{effect.format(show_hosts(names))}: {difference.text}"
     return StatusFinding(state, NETWORK, what, format_playbook(facts, "site"), names, also=also)
 
 
 def check_pod_interfaces(facts: ClusterFacts) -> Iterator[StatusFinding]:
     """Report the differences that the playbook site repairs without a restart."""
-    for drift, names in group_hosts_by(facts, lambda host: host.repairs).items():
-        yield build_drift_finding(facts, drift, names)
+    for difference, names in group_hosts_by(facts, lambda host: host.repairs).items():
+        yield build_drift_finding(facts, difference, names)
 
 
 def check_duplicates(facts: ClusterFacts) -> Iterator[StatusFinding]:

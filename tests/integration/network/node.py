@@ -19,8 +19,9 @@ SANDBOXES = Path("/run/sandboxes.json")
 """In place of a container runtime. The scenario default asks a real one."""
 
 FUNCTIONS = {
-    "losses": _flanneld.describe_drift,
-    "repairs": _flanneld.describe_repairs,
+    "losses": lambda pid: [difference.text for difference in _flanneld.describe_drift(pid)],
+    "repairs": lambda pid: [difference.text for difference in _flanneld.describe_repairs(pid)],
+    "effects": lambda pid: [one.effect for one in (*_flanneld.describe_drift(pid), *_flanneld.describe_repairs(pid))],
     "prepare_start": _flanneld.prepare_start,
     "repair": _flanneld.repair,
     "outdated_pods": lambda _pid: "".join(reason for reason, _pod in _flanneld.find_outdated_pods()),

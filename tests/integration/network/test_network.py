@@ -7,6 +7,7 @@ import re
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from tests.cluster.wait import wait_until, wait_until_empty
 
 from .harness import PREFIX, RESERVATIONS, Node, two_nodes
@@ -123,6 +124,7 @@ def test_rules_of_host_ports_come_back(nodes):
     before = rules()
     node.run("for program in iptables ip6tables; do $program -t nat -F; $program -t nat -X; done")
     assert node.call("repairs") == ["the rules for the hostPorts of running pods are missing"]
+    assert _effects.NO_HOST_PORTS in node.call("effects")
     node.restart()
     assert rules() == before
     assert_whole(node, other)
@@ -160,6 +162,7 @@ def test_only_addresses_that_nothing_uses_are_released(nodes):
     assert node.call("repairs") == [], "the runtime does not answer"
     node.write("/run/sandboxes.json", json.dumps({"web": True, "stopped": False}))
     assert node.call("repairs") == [f"2 leaked addresses are reserved in {RESERVATIONS} for pods that no longer exist"]
+    assert node.call("effects") == [_effects.FEWER_ADDRESSES]
     node.call("repair")
     assert set(node.run(f"ls {RESERVATIONS}").split()) - before == {str(subnet[number]) for number in (200, 201, 202)}
     assert json.loads(node.run("cat /var/lib/quorate/released-addresses.json")) == {

@@ -6,7 +6,9 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from lab import archive
 
 KERNEL = {
@@ -20,11 +22,11 @@ KERNEL = {
 @pytest.mark.parametrize(
     ("line", "expected"),
     [
-        ("-net.ipv4.ip_forward = 1", ["net.ipv4.ip_forward is 0 instead of 1"]),
+        ("-net.ipv4.ip_forward = 1", [Difference("net.ipv4.ip_forward is 0 instead of 1", _effects.CUT_OFF)]),
         ("net.ipv4.ip_forward=0", []),
         ("-net.ipv4.tcp_rmem = 1  2 3", []),
-        ("net.ipv4.conf.eth0/7.rp_filter = 0", ["net.ipv4.conf.eth0/7.rp_filter is 1 instead of 0"]),
-        ("net/ipv4/conf/eth0.7/rp_filter = 0", ["net/ipv4/conf/eth0.7/rp_filter is 1 instead of 0"]),
+        ("net.ipv4.conf.eth0/7.rp_filter = 0", [Difference("net.ipv4.conf.eth0/7.rp_filter is 1 instead of 0")]),
+        ("net/ipv4/conf/eth0.7/rp_filter = 0", [Difference("net/ipv4/conf/eth0.7/rp_filter is 1 instead of 0")]),
         ("-net.bridge.of-another-kernel = 1", []),
         ("net.ipv4.conf.*.rp_filter = 0", []),
         ("net.netfilter.nf_conntrack_max = 1", []),
@@ -38,7 +40,7 @@ def test_kernel_settings(tmp_path, line, expected):
 
 
 def test_difference_that_survives_a_start_is_no_drift_unless_pods_need_it():
-    forwarding, printed = "net.ipv4.ip_forward is 0 instead of 1", "a.b is 16 instead of 0x10"
+    forwarding, printed = Difference("net.ipv4.ip_forward is 0 instead of 1"), Difference("a.b is 16 instead of 0x10")
     with mock.patch.dict(_drift.CHECKS, {"systemd-sysctl": lambda _files: iter([forwarding, printed])}):
         assert _drift.find_drift("systemd-sysctl", {}) == [forwarding, printed]
         assert _drift.find_drift(
@@ -66,4 +68,15 @@ def test_image_of_docker_hub_is_found_under_the_name_of_each_runtime(tmp_path, m
     monkeypatch.setattr(
         _drift, "_read_lines", lambda *_any: [f"ExecStart={tmp_path}/runtime --option value load {tmp_path}/a.tar"]
     )
-    assert _drift.find_drift("container-images", {}) == ["the image docker.io/library/a:1 is missing"] * is_missing
+    missing = Difference("the image docker.io/library/a:1 is missing")
+    assert _drift.find_drift("container-images", {}) == [missing] * is_missing
+
+
+@pytest.mark.parametrize(
+    ("component", "effects"),
+    [("systemd-modules-load", [_effects.CUT_OFF, _effects.NOT_ON_NETWORK]), ("kube-proxy", [_effects.NO_SERVICES])],
+)
+def test_drift_names_its_effect_on_pods(monkeypatch, component, effects):
+    monkeypatch.setattr(_drift._system, "find_unloaded_modules", lambda _wanted: ["br_netfilter", "overlay"])
+    monkeypatch.setattr(_drift._rules, "find_missing_proxy_rules", lambda _settings: ["rules are missing"])
+    assert [difference.effect for difference in _drift.find_drift(component, {})] == effects

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _installed
 
 NAMES = ["containerd", "flanneld", "kubelet"]
@@ -19,4 +20,5 @@ NAMES = ["containerd", "flanneld", "kubelet"]
 )
 def test_stale_network_is_drift(reason, recorded, stale):
     found = _installed.mark_stale_network({name: {"drift": []} for name in NAMES}, recorded=recorded, reason=reason)
-    assert found == {name: {"drift": [reason] if name in stale else []} for name in NAMES}
+    marked = {"drift": [reason], "effects": {reason: _effects.CUT_OFF}}
+    assert found == {name: marked if name in stale else {"drift": []} for name in NAMES}

@@ -6,6 +6,7 @@ import ipaddress
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._netlink import (
     Address,
     Link,
@@ -126,3 +127,8 @@ def test_flags():
         "public-ipv6": "",
         "public-ip": "192.0.2.1",
     }
+
+
+@pytest.mark.parametrize(("mtu", "effect"), [(1500, _effects.LOST_PACKETS), (1400, _effects.HARMLESS)])
+def test_only_a_larger_mtu_loses_packets(mtu, effect):
+    assert _tunnel_plan.describe_mtu_difference("new pods", mtu, 1450).effect == effect

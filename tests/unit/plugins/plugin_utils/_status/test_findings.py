@@ -10,7 +10,8 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
@@ -402,14 +403,31 @@ def subnets(**silent: str) -> dict[str, Any]:
     ("changes", "expected"),
     [
         pytest.param(
-            {"hosts": {"w1": {"drift": (("systemd-sysctl", "net.ipv4.ip_forward is 0 instead of 1"),)}}},
+            {
+                "hosts": {
+                    "w1": {
+                        "drift": (
+                            ("systemd-sysctl", Difference("net.ipv4.ip_forward is 0 instead of 1", _effects.CUT_OFF)),
+                        )
+                    }
+                }
+            },
             ["b network: pods on w1 are cut off: net.ipv4.ip_forward is 0 instead of 1"],
             id="no forwarding",
         ),
         pytest.param(
-            {"hosts": {"w1": {"drift": (("systemd-sysctl", "kernel.panic is 0 instead of 10"),)}}},
+            {"hosts": {"w1": {"drift": (("systemd-sysctl", Difference("kernel.panic is 0 instead of 10")),)}}},
             ["w hosts: kernel.panic is 0 instead of 10 on w1"],
             id="other kernel setting",
+        ),
+        pytest.param(
+            {
+                "hosts": {
+                    "w1": {"drift": (("flanneld", Difference("hostPorts are left over", "invented by the host")),)}
+                }
+            },
+            ["b network: pods on w1 are cut off: hostPorts are left over"],
+            id="unknown effect",
         ),
         pytest.param(
             {"hosts": {"w1": {"subnet": "1", "confined": True}}},
@@ -438,7 +456,14 @@ def subnets(**silent: str) -> dict[str, Any]:
         ),
         pytest.param(
             {
-                "hosts": {"w1": {"drift": (("flanneld", "its Node was deleted"), ("kubelet", "its Node was deleted"))}},
+                "hosts": {
+                    "w1": {
+                        "drift": (
+                            ("flanneld", Difference("its Node was deleted", _effects.CUT_OFF)),
+                            ("kubelet", Difference("its Node was deleted", _effects.CUT_OFF)),
+                        )
+                    }
+                },
                 "api": {"nodes": {name: NodeState() for name in (*MASTERS, "w2", "w3")}},
             },
             ["b network: pods on w1 are cut off: its Node was deleted"],
@@ -452,8 +477,12 @@ def subnets(**silent: str) -> dict[str, Any]:
         pytest.param(
             {
                 "hosts": {
-                    "w1": {"repairs": ("2 leaked addresses",)},
-                    "w2": {"repairs": ("253 leaked addresses, and no address is free",)},
+                    "w1": {"repairs": (Difference("2 leaked addresses", _effects.FEWER_ADDRESSES),)},
+                    "w2": {
+                        "repairs": (
+                            Difference("253 leaked addresses, and no address is free", _effects.NO_FREE_ADDRESS),
+                        )
+                    },
                 }
             },
             [
@@ -463,7 +492,18 @@ def subnets(**silent: str) -> dict[str, Any]:
             id="leaked addresses",
         ),
         pytest.param(
-            {"hosts": {"w1": {"drift": (("kube-proxy", "the table ip kube-proxy of nftables is missing"),)}}},
+            {
+                "hosts": {
+                    "w1": {
+                        "drift": (
+                            (
+                                "kube-proxy",
+                                Difference("the table ip kube-proxy of nftables is missing", _effects.NO_SERVICES),
+                            ),
+                        )
+                    }
+                }
+            },
             ["b network: Services do not work on w1: the table ip kube-proxy of nftables is missing"],
             id="flushed firewall",
         ),

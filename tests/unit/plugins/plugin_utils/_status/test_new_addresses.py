@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
 
 from .examples import MASTERS, facts
@@ -38,7 +40,11 @@ def test_former_address_in_the_inventory_is_named():
 
 
 def test_effects_of_the_move_are_not_reported():
-    host = {**MOVED, "units": {"api-virtual-address": "active"}, "drift": (("flanneld", "routes are missing"),)}
+    host = {
+        **MOVED,
+        "units": {"api-virtual-address": "active"},
+        "drift": (("flanneld", Difference("routes are missing", _effects.CUT_OFF)),),
+    }
     api = {**facts().topology["api"], "virtual_address": "192.0.2.110"}
     found = _findings.run_checks(facts(hosts=dict.fromkeys(MASTERS, host), wanted={"api": api}, **NO_QUORUM))
     assert [finding.check for finding in found if finding.state == "broken"] == ["addresses"]

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model, _parse
 from tests import observations
 
@@ -178,7 +179,12 @@ def test_what_was_taken_from_a_host() -> None:
     observed = {
         **observations.ordinary("192.0.2.1", cni={"path": "/etc/cni/net.d/05-other.conf", "types": ["bridge"]}),
         "components": {
-            "flanneld": {"unit": unit, "altered": ["/etc/a", "/etc/b"], "drift": ["the interface\x1b is down"]}
+            "flanneld": {
+                "unit": unit,
+                "altered": ["/etc/a", "/etc/b"],
+                "drift": ["the interface\x1b is down"],
+                "effects": {"the interface\x1b is down": _effects.CUT_OFF},
+            }
         },
         "files": {"/etc/a": None, "/etc/b": {"digest": "1"}},
         "missing_artifacts": ["/opt/c", "/opt/former/c"],
@@ -195,7 +201,7 @@ def test_what_was_taken_from_a_host() -> None:
         binary_directories=["/opt"],
     )
     assert (host.drift, host.subnet, host.silent) == (
-        (("flanneld", "the interface is down"),),
+        (("flanneld", ("the interface is down", _effects.CUT_OFF)),),
         "10.244.1.0/24",
         ("10.244.2.0/24",),
     )
