@@ -6,7 +6,7 @@
 Downloads, version checks, the search for unmanaged services, the definitions of standalone components, the lab and the
 pages of the reference follow from them. docs/architecture.md explains how to add a component.
 
-The agent of pools reads C(COMPONENTS). It must not read C(PACKAGES), or each new version there would drain all pools.
+The agent of pools reads C(COMPONENTS). It must not read C(PACKAGES), because its definition names the versions.
 """
 
 from __future__ import annotations

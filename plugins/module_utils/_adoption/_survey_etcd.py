@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import PKI
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _grpc, _http
@@ -18,6 +19,7 @@ ENDPOINT = "https://127.0.0.1:2379"
 MAX_SHOWN_KEYS = 5
 
 
+@_grpc.parsing_answers()
 def observe(prefix: str) -> dict[str, Any]:
     """Return the version, members, alarms, and some keys outside the prefix of Kubernetes.
 
@@ -33,21 +35,21 @@ def observe(prefix: str) -> dict[str, Any]:
 
     def list_keys(first: str, end: str) -> list[str]:
         # The fields are key, range_end, limit and keys_only.
-        request = _grpc.encode((1, first.encode()), (2, end.encode()), (3, MAX_SHOWN_KEYS), (8, 1))
-        pairs = _grpc.decode_values(call("KV/Range", request), 2)
-        return [_grpc.decode_bytes(pair, 1).decode(errors="replace") for pair in pairs]
+        request = _protobuf.encode_message([(1, first.encode()), (2, end.encode()), (3, MAX_SHOWN_KEYS), (8, 1)])
+        pairs = _protobuf.read_repeated_field(call("KV/Range", request), 2)
+        return [_protobuf.read_field(pair, 1).decode(errors="replace") for pair in pairs]
 
-    version = _grpc.decode_bytes(call("Maintenance/Status"), 2).decode()
-    members = _grpc.decode_values(call("Cluster/MemberList"), 2)
-    alarms = _grpc.decode_values(call("Maintenance/Alarm"), 2)
-    has_authentication = bool(_grpc.decode_integer(call("Auth/AuthStatus"), 2))
+    version = _protobuf.read_field(call("Maintenance/Status"), 2).decode()
+    members = _protobuf.read_repeated_field(call("Cluster/MemberList"), 2)
+    alarms = _protobuf.read_repeated_field(call("Maintenance/Alarm"), 2)
+    has_authentication = bool(_protobuf.read_integer(call("Auth/AuthStatus"), 2))
     key_prefix = f"/{prefix.strip('/')}/"
     keys_before = list_keys("\0", key_prefix)
     keys_after = list_keys(_model.compute_prefix_end(key_prefix), "\0")
     return {
         "version": version,
         "members": [_parse_member(member) for member in members],
-        "alarms": [_model.ALARM_NAMES.get(_grpc.decode_integer(alarm, 2), "UNKNOWN") for alarm in alarms],
+        "alarms": [_model.ALARM_NAMES.get(_protobuf.read_integer(alarm, 2), "UNKNOWN") for alarm in alarms],
         "authenticates": has_authentication,
         "other_keys": keys_before + keys_after,
     }
@@ -55,7 +57,7 @@ def observe(prefix: str) -> dict[str, Any]:
 
 def _parse_member(message: bytes) -> dict[str, Any]:
     return {
-        "name": _grpc.decode_bytes(message, 2).decode(),
-        "peers": [url.decode() for url in _grpc.decode_values(message, 3)],
-        "learner": bool(_grpc.decode_integer(message, 5)),
+        "name": _protobuf.read_field(message, 2).decode(),
+        "peers": [url.decode() for url in _protobuf.read_repeated_field(message, 3)],
+        "learner": bool(_protobuf.read_integer(message, 5)),
     }

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: a minimal gRPC client, because a node may have neither crictl nor etcdctl.
 
-It makes one unary call on each HTTP/2 connection, and encodes and decodes the fields of protocol buffers.
+It makes one unary call on each HTTP/2 connection. L(_protobuf) writes and reads the messages.
 """
 
 from __future__ import annotations
@@ -14,10 +14,10 @@ import ssl
 import struct
 import urllib.parse
 from collections.abc import Iterator
-from typing import Any, BinaryIO
+from typing import BinaryIO
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._varint import encode_varint
 
 # From RFC 9113.
 _PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
@@ -41,11 +41,6 @@ _SETTINGS_INITIAL_WINDOW_SIZE = 4
 _WINDOW_SIZE = 1 << 26
 _LENGTH_PREFIX_SIZE = 5
 
-# Wire types of protocol buffers. They are the lowest three bits of the tag of a field.
-_VARINT = 0
-_FIXED_64 = 1
-_LENGTH_DELIMITED = 2
-
 
 def call(
     endpoint: str, method: str, request: bytes = b"", *, context: ssl.SSLContext | None = None, timeout: float = 5.0
@@ -68,6 +63,15 @@ def call(
     if prefix != _encode_length_prefix(message):
         raise _host.HostError(f"{endpoint} has refused the call {method}.")
     return message
+
+
+@contextlib.contextmanager
+def parsing_answers() -> Iterator[None]:
+    """Treat a damaged answer like a call that has failed."""
+    try:
+        yield
+    except _protobuf.ProtobufError as error:
+        raise _host.HostError(f"An answer of gRPC is damaged: {error}.") from error
 
 
 @contextlib.contextmanager
@@ -147,72 +151,8 @@ def _encode_hpack_string(text: str) -> bytes:
     raw = text.encode()
     if len(raw) < 127:
         return bytes([len(raw)]) + raw
-    return b"\x7f" + encode_varint(len(raw) - 127) + raw
+    return b"\x7f" + _protobuf.encode_varint(len(raw) - 127) + raw
 
 
 def _encode_length_prefix(message: bytes) -> bytes:
     return struct.pack("!BI", 0, len(message))
-
-
-# --- protocol buffers -------------------------------------------------------------------------------------------------
-
-
-def encode(*fields: tuple[int, int | bytes]) -> bytes:
-    """Encode a message from the number and the value of each field."""
-    message = b""
-    for number, value in fields:
-        if isinstance(value, int):
-            message += encode_varint(number << 3 | _VARINT)
-            message += encode_varint(value)
-        else:
-            message += encode_varint(number << 3 | _LENGTH_DELIMITED)
-            message += encode_varint(len(value)) + value
-    return message
-
-
-def decode_values(message: bytes, number: int) -> list[Any]:
-    """Return all values of the field with this number, as integers or bytes."""
-    decoded = []
-    offset = 0
-    while offset < len(message):
-        tag, offset = _read_varint(message, offset)
-        value, offset = _read_value(message, offset, wire_type=tag & 0b111)
-        if tag >> 3 == number:
-            decoded.append(value)
-    return decoded
-
-
-def decode_bytes(message: bytes, number: int) -> bytes:
-    """Return the first value of a field that holds bytes, a string or a message. Empty if it is absent."""
-    decoded = decode_values(message, number)
-    return bytes(decoded[0]) if decoded else b""
-
-
-def decode_integer(message: bytes, number: int) -> int:
-    """Return the first value of an integer field, or 0 if it is absent."""
-    decoded = decode_values(message, number)
-    return int(decoded[0]) if decoded else 0
-
-
-def _read_value(message: bytes, offset: int, *, wire_type: int) -> tuple[int | bytes, int]:
-    """Return the value at an offset, and the offset after it."""
-    if wire_type == _VARINT:
-        return _read_varint(message, offset)
-    if wire_type == _LENGTH_DELIMITED:
-        length, offset = _read_varint(message, offset)
-    elif wire_type == _FIXED_64:
-        length = 8
-    else:
-        length = 4
-    end = offset + length
-    return message[offset:end], end
-
-
-def _read_varint(message: bytes, start: int) -> tuple[int, int]:
-    """Return the integer at an offset, and the offset after it."""
-    number = 0
-    for offset in range(start, len(message)):
-        number |= (message[offset] & 0x7F) << 7 * (offset - start)
-        if message[offset] < 0x80:
-            return number, offset + 1
-    raise _host.HostError("An answer of gRPC ends within a number.")

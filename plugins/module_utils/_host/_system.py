@@ -106,7 +106,7 @@ def find_resolver(
     paths = list(candidates)
     if os.path.exists(systemd):
         paths.insert(0, systemd)
-    servers = {path: re.findall(r"(?m)^\s*nameserver\s+(\S+)", _read_text(path)) for path in paths}
+    servers = {path: read_name_servers(path) for path in paths}
 
     loopback = _find_loopback_address(servers[paths[0]])
     if loopback:
@@ -117,10 +117,7 @@ def find_resolver(
 
 
 def read_name_servers(path: str) -> list[str]:
-    """Return the name servers of a file in the format of resolv.conf.
-
-    L(find_resolver) does not call it, because any change of that function gives each pool a new revision.
-    """
+    """Return the name servers of a file in the format of resolv.conf."""
     return re.findall(r"(?m)^\s*nameserver\s+(\S+)", _read_text(path))
 
 

@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _grpc, _host, _netlink, _network
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
 
@@ -71,10 +72,10 @@ def list_sandboxes() -> dict[str, bool] | None:
     is_ready = {}
     try:
         response = _grpc.call(endpoint[1].decode(), "runtime.v1.RuntimeService/ListPodSandbox")
-        for sandbox in _grpc.decode_values(response, _ITEMS_FIELD):
-            sandbox_id = _grpc.decode_bytes(sandbox, _ID_FIELD).decode()
-            is_ready[sandbox_id] = _grpc.decode_integer(sandbox, _STATE_FIELD) == _SANDBOX_READY
-    except _host.HostError:
+        for sandbox in _protobuf.read_repeated_field(response, _ITEMS_FIELD):
+            sandbox_id = _protobuf.read_field(sandbox, _ID_FIELD).decode()
+            is_ready[sandbox_id] = _protobuf.read_integer(sandbox, _STATE_FIELD) == _SANDBOX_READY
+    except (_host.HostError, _protobuf.ProtobufError):
         return None
     return is_ready
 

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http, _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
 
 IPTABLES = {4: "iptables", 6: "ip6tables"}
@@ -115,15 +115,7 @@ def _has_started(port: str, versions: Sequence[int]) -> bool:
 
 def _wait_for_rules(check: Callable[[], Iterable[str]], *, seconds: float) -> list[str]:
     """Repeat a check until it reports nothing or the time is over. Return its last report."""
-    missing: list[str] = []
-
-    def is_complete() -> bool:
-        nonlocal missing
-        missing = list(check())
-        return not missing
-
-    _host.wait_until(is_complete, timeout=seconds, poll=0.5)
-    return missing
+    return _polling.wait_for_pending(lambda: list(check()), timeout=seconds, poll=0.5)
 
 
 def lacks_jump(version: int, table: str, chain: str, target: str) -> bool:

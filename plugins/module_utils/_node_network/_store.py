@@ -12,6 +12,8 @@ import urllib.parse
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import compute_prefix_end
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _grpc, _host, _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
 
@@ -109,37 +111,41 @@ class EtcdGrpcClient:
         self._tls = {"ca": ca, "certificate": certificate, "key": key}
         self._timeout = timeout
 
+    @_grpc.parsing_answers()
     def read(self, key: str, *, is_prefix: bool = False, limit: int = 0) -> KeyRange:
-        range_end = _compute_range_end(key) if is_prefix else b""
-        request = _grpc.encode((1, key.encode()), (2, range_end), (3, limit))
+        range_end = compute_prefix_end(key).encode() if is_prefix else b""
+        request = _protobuf.encode_message([(1, key.encode()), (2, range_end), (3, limit)])
         response = self._call("KV/Range", request)
         values = {}
-        for pair in _grpc.decode_values(response, 2):
-            name = _grpc.decode_bytes(pair, 1).decode("utf-8", "replace")
-            values[name] = _grpc.decode_bytes(pair, 5)
-        header = _grpc.decode_bytes(response, 1)
-        return KeyRange(values, revision=_grpc.decode_integer(header, 3))
+        for pair in _protobuf.read_repeated_field(response, 2):
+            name = _protobuf.read_field(pair, 1).decode("utf-8", "replace")
+            values[name] = _protobuf.read_field(pair, 5)
+        header = _protobuf.read_field(response, 1)
+        return KeyRange(values, revision=_protobuf.read_integer(header, 3))
 
+    @_grpc.parsing_answers()
     def create(self, values: Mapping[str, bytes], *, prefix: str, since: int, seconds: int) -> bool:
         """Write keys that expire, unless a key with the prefix was created after the revision C(since)."""
-        grant = self._call("Lease/LeaseGrant", _grpc.encode((1, seconds)))
-        lease_id = _grpc.decode_integer(grant, 2)
+        grant = self._call("Lease/LeaseGrant", _protobuf.encode_message([(1, seconds)]))
+        lease_id = _protobuf.read_integer(grant, 2)
         result_less = 2
         target_create_revision = 1
-        comparison = _grpc.encode(
-            (1, result_less),
-            (2, target_create_revision),
-            (3, prefix.encode()),
-            (5, since + 1),
-            (64, _compute_range_end(prefix)),
+        comparison = _protobuf.encode_message(
+            [
+                (1, result_less),
+                (2, target_create_revision),
+                (3, prefix.encode()),
+                (5, since + 1),
+                (64, compute_prefix_end(prefix).encode()),
+            ]
         )
         transaction = [(1, comparison)]
         for key, value in values.items():
-            put_request = _grpc.encode((1, key.encode()), (2, value), (3, lease_id))
-            operation = _grpc.encode((2, put_request))
+            put_request = _protobuf.encode_message([(1, key.encode()), (2, value), (3, lease_id)])
+            operation = _protobuf.encode_message([(2, put_request)])
             transaction.append((2, operation))
-        response = self._call("KV/Txn", _grpc.encode(*transaction))
-        succeeded = _grpc.decode_integer(response, 2)
+        response = self._call("KV/Txn", _protobuf.encode_message(transaction))
+        succeeded = _protobuf.read_integer(response, 2)
         return bool(succeeded)
 
     def _call(self, method: str, request: bytes) -> bytes:
@@ -152,12 +158,6 @@ class EtcdGrpcClient:
                 )
             del self._endpoints[0]
         return _grpc.call(self._endpoints[0], f"etcdserverpb.{method}", request, context=context, timeout=self._timeout)
-
-
-def _compute_range_end(prefix: str) -> bytes:
-    """Return the first key after all keys with the prefix."""
-    raw = prefix.encode()
-    return raw[:-1] + bytes([raw[-1] + 1])
 
 
 class EtcdStore:
