@@ -15,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_security
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
@@ -156,7 +157,7 @@ class _Release:
         wanted: _render.WantedRelease,
         cluster: ReleaseClient | None,
         *,
-        before: Sequence[_objects.KubernetesObject],
+        before: Sequence[KubernetesObject],
     ) -> None:
         """Render the chart, and warn of what would fail the release after the hosts have changed."""
         rendering = self._render_chart(wanted, cluster)
@@ -172,13 +173,13 @@ class _Release:
 
     def _read_crd_directories(
         self, wanted: _render.WantedRelease, cluster: ReleaseClient | None
-    ) -> list[_objects.KubernetesObject]:
+    ) -> list[KubernetesObject]:
         kubernetes = self._topology["versions"]["kubernetes"]
         return _render.read_crd_directories(wanted, helm=self._helm, cluster=cluster, kubernetes=kubernetes)
 
     def _plan_definitions(
         self,
-        directory: Sequence[_objects.KubernetesObject],
+        directory: Sequence[KubernetesObject],
         rendering: _render.RenderedRelease,
         cluster: ReleaseClient | None,
     ) -> _crds.DefinitionPlan:
@@ -220,7 +221,7 @@ class _Release:
         wanted: _render.WantedRelease,
         cluster: ReleaseClient | None,
         *,
-        before: Sequence[_objects.KubernetesObject],
+        before: Sequence[KubernetesObject],
     ) -> tuple[_render.RenderedRelease, _crds.DefinitionPlan]:
         """Refuse pods that cannot start, and definitions that lose something."""
         directory = self._read_crd_directories(wanted, cluster)
@@ -239,7 +240,7 @@ class _Release:
         wanted: _render.WantedRelease,
         cluster: ReleaseClient | None,
         *,
-        before: Sequence[_objects.KubernetesObject],
+        before: Sequence[KubernetesObject],
         reason: str,
     ) -> None:
         rendering, definitions = self._render_and_check(wanted, cluster, before=before)
@@ -348,7 +349,7 @@ class _Release:
         client = _access.connect(servers, store=self._store, helm=self._helm, minutes=minutes)
         return ReleaseClient(client, self.chart, namespaces=self._arguments["namespaces"])
 
-    def _extend_timeout(self, hooks: Sequence[_objects.KubernetesObject], cluster: ReleaseClient) -> ReleaseClient:
+    def _extend_timeout(self, hooks: Sequence[KubernetesObject], cluster: ReleaseClient) -> ReleaseClient:
         """Give the hooks the time that they ask for. Return a connection whose certificate lasts that long."""
         deadline = _apply.find_longest_deadline(hooks)
         if not self._arguments["extend_timeout"] or deadline <= self._timeout:
@@ -361,7 +362,7 @@ class _Release:
         rendering: _render.RenderedRelease,
         cluster: ReleaseClient | None,
         *,
-        before: Sequence[_objects.KubernetesObject],
+        before: Sequence[KubernetesObject],
     ) -> None:
         """Refuse new or changed workloads whose pods the API server refuses. Without a server, only warn."""
         objects = [*rendering.objects, *rendering.hooks]
@@ -391,7 +392,7 @@ class _Release:
         wanted: _render.WantedRelease,
         cluster: ReleaseClient | None,
         *,
-        definitions: Sequence[_objects.KubernetesObject] = (),
+        definitions: Sequence[KubernetesObject] = (),
     ) -> _render.RenderedRelease:
         self._chart_text = wanted.content.text
         is_early = self._stop_after == "checks" or (self._arguments["after_changes"] and not self._changes_cluster)
@@ -420,7 +421,7 @@ class _Release:
             self._refuse_data_loss(rendering.hooks, cluster)
         return rendering
 
-    def _refuse_data_loss(self, hooks: Sequence[_objects.KubernetesObject], cluster: ReleaseClient) -> None:
+    def _refuse_data_loss(self, hooks: Sequence[KubernetesObject], cluster: ReleaseClient) -> None:
         endangered = [
             _objects.describe(hook) for hook in hooks if _objects.is_replaced_with_data(hook) and cluster.read(hook)
         ]
@@ -437,7 +438,7 @@ class _Release:
         rendering: _render.RenderedRelease,
         definitions: _crds.DefinitionPlan,
         *,
-        before: Sequence[_objects.KubernetesObject],
+        before: Sequence[KubernetesObject],
         reason: str,
     ) -> None:
         mask = self._build_mask()

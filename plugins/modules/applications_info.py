@@ -95,7 +95,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _surge,
     _volumes,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._replicas import KubernetesObject, Workload
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._replicas import Workload
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

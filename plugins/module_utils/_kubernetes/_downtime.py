@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _surge,
     _volumes,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._replicas import KubernetesObject
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
 Batch = Mapping[str, Mapping[str, Any]]
 """Nodes that lose their pods together. Each has C(drained), and the options C(last_replica) and C(surge)."""

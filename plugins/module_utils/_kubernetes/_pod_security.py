@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
 PRIVILEGED = "privileged"
 BASELINE = "baseline"
@@ -35,8 +36,6 @@ _POD_PATHS = {
     ("batch/v1", "Job"): ("spec", "template"),
     ("batch/v1", "CronJob"): ("spec", "jobTemplate", "spec", "template"),
 }
-
-KubernetesObject = Mapping[str, Any]
 
 
 def build_labels(level: str) -> dict[str, str]:

@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _replicas,
     _surge,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._replicas import KubernetesObject
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
 WAIT = "wait"
 STOP = "stop"

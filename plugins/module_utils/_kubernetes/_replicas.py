@@ -8,12 +8,11 @@ from __future__ import annotations
 import calendar
 import dataclasses
 import time
-from collections.abc import Iterable, Mapping
-from typing import Any, Optional
+from collections.abc import Iterable
+from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
-
-KubernetesObject = Mapping[str, Any]
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
 RESOURCES = {
     "Deployment": _client.DEPLOYMENTS,

@@ -13,10 +13,10 @@ from __future__ import annotations
 
 import calendar
 import time
-from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import Any, Optional
+from collections.abc import Collection, Iterable, Sequence
+from typing import Optional
 
-KubernetesObject = Mapping[str, Any]
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
 CATCH_UP_SECONDS = 120
 """After so long, a program that was not restarted has listed again."""

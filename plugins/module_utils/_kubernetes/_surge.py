@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _replicas
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._replicas import KubernetesObject
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
 MANAGER = "quorate-drain"
 CLAIMS = _client.Resource("/api/v1", "persistentvolumeclaims", namespaced=True)

@@ -9,8 +9,8 @@ and Kubernetes keeps the volume from other nodes for six minutes.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Optional
+from collections.abc import Iterator, Sequence
+from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _node_apply,
     _readiness,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 
 ATTACHMENTS = _client.Resource("/apis/storage.k8s.io/v1", "volumeattachments", namespaced=False)
@@ -25,8 +26,6 @@ CLAIMS = _client.Resource("/api/v1", "persistentvolumeclaims", namespaced=True)
 
 MAX_SHOWN_VOLUMES = 5
 MANUAL = "docs/workers.md#volumes-of-a-csi-driver"
-
-KubernetesObject = Mapping[str, Any]
 
 
 def await_detach(nodes: _node_apply.NodeEditor, *, timeout: float) -> dict[str, list[str]]:

@@ -7,14 +7,13 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Any, TypedDict
+from typing import TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
 VOLUMES = _client.Resource("/api/v1", "persistentvolumes", namespaced=False)
 HOSTNAME = "kubernetes.io/hostname"
-
-KubernetesObject = Mapping[str, Any]
 
 
 class Volume(TypedDict):

@@ -9,6 +9,7 @@ import dataclasses
 from collections.abc import Callable, Collection, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
     _cluster,
@@ -74,12 +75,12 @@ class AddonChecks:
                 )
         return CheckOutcome(self.nodes, f"a PVC is bound, written and read on {pod['spec']['nodeName']}")
 
-    def _run_pod(self, pod: _objects.KubernetesObject) -> _objects.KubernetesObject:
+    def _run_pod(self, pod: KubernetesObject) -> KubernetesObject:
         name = self.cluster.apply(pod)["metadata"]["name"]
         _cluster.wait(lambda: _node_verdict.has_ended(self.cluster.read("Pod", name)), seconds=self.seconds)
         return self.cluster.read("Pod", name)
 
-    def _explain_storage_failure(self, pod: _objects.KubernetesObject) -> SmokeFinding:
+    def _explain_storage_failure(self, pod: KubernetesObject) -> SmokeFinding:
         name = pod["metadata"]["name"]
         claim = self.objects.namespace
         if self.cluster.read("PersistentVolumeClaim", claim)["status"].get("phase") != "Bound":

@@ -17,6 +17,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple, TypeVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
     _addon_checks,
@@ -187,9 +188,7 @@ class SmokeTest:
             summary += f"; full and left out: {show_hosts(full)}"
         return CheckOutcome(working, summary, findings)
 
-    def _create_pods(
-        self, role: str, wanted: Mapping[str, _objects.KubernetesObject]
-    ) -> dict[str, _objects.KubernetesObject]:
+    def _create_pods(self, role: str, wanted: Mapping[str, KubernetesObject]) -> dict[str, KubernetesObject]:
         """Create a pod on each node, and return them when they are ready, have ended, or the time is over."""
         for pod in wanted.values():
             self._cluster.apply(pod)
@@ -201,12 +200,12 @@ class SmokeTest:
         _cluster.wait(have_settled, seconds=self._settings.wait_timeout)
         return self._read_pods(role, list(wanted))
 
-    def _read_pods(self, role: str, nodes: Sequence[str]) -> dict[str, _objects.KubernetesObject]:
+    def _read_pods(self, role: str, nodes: Sequence[str]) -> dict[str, KubernetesObject]:
         names = {node: build_pod_name(role, node) for node in nodes}
         pods = self._cluster.list_pods(role, names=names.values())
         return {node: pods[name] for node, name in names.items()}
 
-    def _explain_pod_failures(self, pods: Sequence[_objects.KubernetesObject]) -> list[SmokeFinding]:
+    def _explain_pod_failures(self, pods: Sequence[KubernetesObject]) -> list[SmokeFinding]:
         events = self._cluster.list_warnings() if pods else []
         return merge_findings(_node_verdict.explain_pod_failure(pod, events=events) for pod in pods)
 
@@ -251,7 +250,7 @@ class SmokeTest:
         for case in cases.values():
             self._cluster.apply(self._objects.build_scheduler_pod(case.name, spec=case.spec, requests=case.requests))
 
-        def read_pods() -> list[tuple[_scheduler_verdict.SchedulingCase, _objects.KubernetesObject]]:
+        def read_pods() -> list[tuple[_scheduler_verdict.SchedulingCase, KubernetesObject]]:
             pods = self._cluster.list_pods(_objects.PLACEMENT, names=cases)
             return [(case, pods[name]) for name, case in cases.items()]
 
@@ -492,7 +491,7 @@ class SmokeTest:
         cluster = self._cluster
         own_namespace = self._settings.namespace
 
-        def list_remaining() -> dict[str, _objects.KubernetesObject]:
+        def list_remaining() -> dict[str, KubernetesObject]:
             # Another namespace that is not terminating belongs to a test that has begun meanwhile.
             namespaces = cluster.list_tests(_client.NAMESPACES)
             return {

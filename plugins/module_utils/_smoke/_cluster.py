@@ -6,15 +6,14 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import VOLUMES
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns, _objects
-
-KubernetesObject = dict[str, Any]
 
 MANAGER = "quorate-smoke-test"
 POLL_SECONDS = 0.5
@@ -77,10 +76,10 @@ class SmokeTestClient:
     def read(self, kind: str, name: str) -> KubernetesObject:
         return self._client.request("GET", self.build_path(kind, name))
 
-    def list_nodes(self) -> list[KubernetesObject]:
+    def list_nodes(self) -> Sequence[KubernetesObject]:
         return self._client.list_objects(_client.NODES.path())
 
-    def list_pods(self, role: str, *, names: Iterable[str] = ()) -> dict[str, KubernetesObject]:
+    def list_pods(self, role: str, *, names: Iterable[str] = ()) -> Mapping[str, KubernetesObject]:
         """Return the pods with a role in the test, by name. Those in C(names) have to exist."""
         listed = self._client.list_objects(self.build_path("Pod"), query={"labelSelector": f"{_objects.LABEL}={role}"})
         by_name = {pod["metadata"]["name"]: pod for pod in listed}
@@ -92,7 +91,7 @@ class SmokeTestClient:
             )
         return by_name
 
-    def list_warnings(self) -> list[KubernetesObject]:
+    def list_warnings(self) -> Sequence[KubernetesObject]:
         return self._client.list_objects(self.build_path("Event"), query=_client.select_by_field("type", "Warning"))
 
     def read_events(self, name: str) -> dict[str, str]:

@@ -11,6 +11,7 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import (
     CheckOutcome,
@@ -18,8 +19,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model i
     format_count,
     merge_findings,
 )
-
-KubernetesObject = Mapping[str, Any]
 
 # Words in the message of a kubelet, and the cause that they point to. The first match counts.
 POD_CAUSES = (

@@ -19,6 +19,8 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+
 PREFIX = "quorate-smoke-test-"
 LABEL = "quorate.io/smoke-test"
 """Label of the namespace and of the PriorityClass. On a pod, its value is the role of the pod in the test."""
@@ -57,8 +59,6 @@ PRIORITY = -1000
 # For kube-proxy to stop using a pod of the Deployment, before this pod stops.
 DRAIN_SECONDS = 5
 TOLERATE_ALL = ({"operator": "Exists"},)
-
-KubernetesObject = dict[str, Any]
 
 
 def build_pod_name(role: str, node: str) -> str:
@@ -335,7 +335,7 @@ class SmokeTestObjects:
             },
         }
 
-    def _build_pod_spec(self, *, requests: Mapping[str, str], **container: Any) -> KubernetesObject:
+    def _build_pod_spec(self, *, requests: Mapping[str, str], **container: Any) -> dict[str, Any]:
         corefile = {"path": "Corefile", "fieldRef": {"fieldPath": "metadata.annotations['corefile']"}}
         return {
             "priorityClassName": self.namespace,

@@ -14,11 +14,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _objects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import SmokeFinding
-
-KubernetesObject = Mapping[str, Any]
 
 CONFIGURATION_CAUSE = "The configuration of the scheduler turns this rule off, or an admission webhook changes pods."
 

@@ -11,12 +11,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
     OTHER_ADDRESS,
     SILENT,
-    KubernetesObject,
     Symptom,
     format_name,
     get_creation_time,

@@ -14,7 +14,7 @@ import datetime
 from collections.abc import Mapping
 from typing import Any
 
-KubernetesObject = Mapping[str, Any]
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
 # The names of the probes.
 CONDITIONS = "conditions"

@@ -9,8 +9,8 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    KubernetesObject,
     Symptom,
     get_field,
     parse_timestamp,

@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import (
     _addons,
     _cluster_dns,
@@ -29,7 +30,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
     _workloads,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    KubernetesObject,
     ProbeResult,
     Symptom,
 )

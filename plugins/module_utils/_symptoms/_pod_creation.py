@@ -11,9 +11,9 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model, _reader, _webhooks
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    KubernetesObject,
     Symptom,
     get_field,
 )

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    KubernetesObject,
     Symptom,
     attach_object,
     format_name,

@@ -9,9 +9,9 @@ import base64
 from collections.abc import Iterable, Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
     LAST_BACKUP,
-    KubernetesObject,
     Symptom,
     attach_object,
     format_name,

@@ -15,9 +15,9 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    KubernetesObject,
     Symptom,
     get_field,
 )

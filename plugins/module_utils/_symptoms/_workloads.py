@@ -13,9 +13,9 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    KubernetesObject,
     Symptom,
     attach_object,
     format_name,

@@ -13,6 +13,7 @@ import dataclasses
 from collections.abc import Callable, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import (
     _crd_rollback,
     _crds,
@@ -37,7 +38,7 @@ def compute_command_timeout(timeout: float) -> float:
     return _helm.COMMAND_SECONDS + MAX_WAITS * timeout
 
 
-def find_longest_deadline(hooks: Sequence[_objects.KubernetesObject]) -> int:
+def find_longest_deadline(hooks: Sequence[KubernetesObject]) -> int:
     """Return the seconds that the slowest hook allows itself; 0 if none says so."""
     deadlines = [hook["spec"].get("activeDeadlineSeconds") for hook in hooks if isinstance(hook.get("spec"), dict)]
     longest = max((seconds for seconds in deadlines if isinstance(seconds, int)), default=0)
@@ -95,9 +96,7 @@ class ReleaseOperator:
                 remedy += f" If it only needs more than {self.timeout:g} s, raise timeout in its entry."
             raise ChartError(f"The {history.action} failed: {failure}. {outcome} {remedy}")
 
-    def uninstall(
-        self, last: Revision, to_delete: Sequence[_objects.KubernetesObject], *, cluster: ReleaseClient
-    ) -> None:
+    def uninstall(self, last: Revision, to_delete: Sequence[KubernetesObject], *, cluster: ReleaseClient) -> None:
         """Uninstall the release, and delete only the given objects.
 
         Helm deletes what the last revision lists, whatever annotations the objects have by now. So that list is
@@ -120,7 +119,7 @@ class ReleaseOperator:
             "To manage it with Helm yourself, run once with prune: false in the entry."
         )
 
-    def _cancel_uninstall(self, before: Revision, to_delete: Sequence[_objects.KubernetesObject]) -> bool:
+    def _cancel_uninstall(self, before: Revision, to_delete: Sequence[KubernetesObject]) -> bool:
         """Restore the last revision if Helm has deleted nothing, and return whether that was done."""
         if before.status == _history.UNINSTALLING:
             return False
@@ -195,7 +194,7 @@ class ReleaseOperator:
         self,
         arguments: Sequence[str],
         cluster: ReleaseClient,
-        objects: Sequence[_objects.KubernetesObject],
+        objects: Sequence[KubernetesObject],
         *,
         stdin: bytes = b"",
     ) -> str:

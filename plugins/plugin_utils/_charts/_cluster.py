@@ -19,9 +19,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _readiness,
     _refused_pods,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._history import ReleaseHistory, Revision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart
 
 MANAGER = "quorate-charts"

@@ -12,9 +12,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes, _manifests_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
 

@@ -13,10 +13,10 @@ import dataclasses
 from collections.abc import Collection, Iterable
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import HELM_MANAGER, ReleaseClient
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._objects import KubernetesObject
 
 
 @dataclasses.dataclass

@@ -17,6 +17,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _helm_record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects, _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
 
@@ -75,11 +76,11 @@ class Revision:
         return str(self.record["info"].get("description", ""))
 
     @functools.cached_property
-    def objects(self) -> list[_objects.KubernetesObject]:
+    def objects(self) -> list[KubernetesObject]:
         return _objects.parse_manifest(self.record["manifest"])
 
     @property
-    def delete_hooks(self) -> list[_objects.KubernetesObject]:
+    def delete_hooks(self) -> list[KubernetesObject]:
         objects = []
         for hook in self.record.get("hooks") or ():
             objects += _objects.parse_manifest(hook.get("manifest", ""))

@@ -15,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _manifests_plan,
     _object_text,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError
@@ -24,8 +25,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._mod
 CRD_KIND = "CustomResourceDefinition"
 KEPT_KINDS = ("Namespace", "PersistentVolume", "PersistentVolumeClaim", CRD_KIND)
 KEEP_ANNOTATION = {"helm.sh/resource-policy": "keep"}
-
-KubernetesObject = Mapping[str, Any]
 
 
 def parse_manifest(manifest: str) -> list[KubernetesObject]:

@@ -13,6 +13,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _objects
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._content import ChartContent
@@ -61,8 +62,8 @@ class RenderedRelease:
             then.
     """
 
-    objects: Sequence[_objects.KubernetesObject] = ()
-    hooks: Sequence[_objects.KubernetesObject] = ()
+    objects: Sequence[KubernetesObject] = ()
+    hooks: Sequence[KubernetesObject] = ()
     postponed: str = ""
 
 
@@ -75,7 +76,7 @@ def render(
     kubernetes: str,
     is_early: bool,
     replaces: bool = False,
-    definitions: Sequence[_objects.KubernetesObject] = (),
+    definitions: Sequence[KubernetesObject] = (),
 ) -> RenderedRelease:
     """Render a release against the cluster, or without it if the cluster cannot take the chart yet.
 
@@ -109,7 +110,7 @@ def render(
 
 def read_crd_directories(
     wanted: WantedRelease, *, helm: Helm, cluster: ReleaseClient | None, kubernetes: str
-) -> list[_objects.KubernetesObject]:
+) -> list[KubernetesObject]:
     """Return the objects in the directories crds of the chart, and of the dependencies that its values enable."""
     files = {} if wanted.chart.skip_crds else wanted.content.list_crd_files()
     if any(name.startswith("charts/") for name in files):
@@ -143,7 +144,7 @@ def _may_be_resolved_by_run(error: HelmError, *, replaces: bool) -> bool:
     return replaces and _NOT_OWNED in message
 
 
-def _has_all_kinds(cluster: ReleaseClient, objects: Sequence[_objects.KubernetesObject]) -> bool:
+def _has_all_kinds(cluster: ReleaseClient, objects: Sequence[KubernetesObject]) -> bool:
     """Return whether the kind of each object is served, or defined by the chart itself."""
     defined = _manifests_plan.find_defined_kinds(objects)
     return all(cluster.is_served(item) or (item["apiVersion"], item["kind"]) in defined for item in objects)
