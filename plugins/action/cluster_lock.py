@@ -15,8 +15,9 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp, try_lock
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import try_lock
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _arguments,

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _inventory_sources, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
@@ -75,7 +76,7 @@ class ActionModule(_base.LocalAction):
 
     def _save(self, path: str, directory: str, *, keep: int, task_vars: dict[str, Any]) -> str:
         """Put the snapshot beside the others. Return its path, which check mode leaves as it is."""
-        name = f"{_files.format_timestamp()}.db"
+        name = f"{format_timestamp()}.db"
         self.notes.add(kind="snapshot", name=f"{directory}/{name}", action="save", host=_journal.CONTROL_NODE)
         if self._task.check_mode:
             return path

@@ -49,21 +49,19 @@ import socket
 import ssl
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _module, _pem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
 
 POLL_SECONDS = 1.0
 TIMEOUT = 5.0
-PEM_END = "-----END CERTIFICATE-----"
 
 
 def check_port(port: str, path: str) -> str:
     """Return why a port does not serve the certificate in a file. The result is empty if it does."""
-    content = (_files.read_file(path) or b"").decode("ascii", "replace")
-    if PEM_END not in content:
+    certificates = _pem.find_blocks(_files.read_file(path) or b"", _pem.CERTIFICATE)
+    if not certificates:
         return f"there is no certificate in {path}"
-    leaf_pem = content.partition(PEM_END)[0] + PEM_END
-    installed = ssl.PEM_cert_to_DER_cert(leaf_pem)
+    installed = ssl.PEM_cert_to_DER_cert(certificates[0].text)
     host, _colon, number = port.rpartition(":")
     try:
         with (

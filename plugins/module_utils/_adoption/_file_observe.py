@@ -12,6 +12,7 @@ import os
 import re
 from collections.abc import Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_uses, _survey_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._file_uses import FileReport, FileUse
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
@@ -31,7 +32,6 @@ JOB_FILES = (
 )
 MAX_FILE_BYTES = 2**18
 ANSWER_SECONDS = 10
-_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 
 
 def observe(*, node: str, server: str) -> FileReport:
@@ -99,8 +99,8 @@ def read_certificate(path: str) -> tuple[str, str]:
     elif setting:
         source = os.path.join(os.path.dirname(path), setting[2])
         text = _read_text(source)
-    certificate = _CERTIFICATE.search(text)
-    return certificate[0] if certificate else "", source
+    certificates = _pem.find_blocks(text, _pem.CERTIFICATE)
+    return certificates[0].text if certificates else "", source
 
 
 def _read_text(path: str, size: int = MAX_FILE_BYTES) -> str:

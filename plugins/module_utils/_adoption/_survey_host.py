@@ -17,6 +17,7 @@ import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
     _file_observe,
     _survey_api,
@@ -46,7 +47,6 @@ START_TOLERANCE_SECONDS = 5
 
 INSTALLER_TRACES = {"collection": f"{_files.STATE_DIRECTORY}/components", "kubespray": f"{DIRECTORY}/ssl/ca.crt"}
 LIMITS = ("fs.inotify.max_user_instances", "fs.inotify.max_user_watches")
-_PUBLIC_PEM = re.compile(r"-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----[^-]+-----END [A-Z ]+-----\n?")
 _IMPORTS = re.compile(r"(?m)^[ \t]*imports\s*=\s*\[[^\]]*\]")
 _ASSIGNED_VARIABLE = re.compile(r"""(?:^|[\s"'=])([A-Za-z_]\w*)(?==)""")
 
@@ -99,7 +99,8 @@ def _read_text(path: str) -> str:
 
 def _read_public_pem(path: str) -> str:
     """Return the certificates and public keys in a file, which may also have a private key."""
-    return "".join(_PUBLIC_PEM.findall(_read_text(path)))
+    blocks = _pem.find_blocks(_read_text(path), _pem.CERTIFICATE, _pem.PUBLIC_KEY)
+    return "".join(f"{block.text}\n" for block in blocks)
 
 
 def _read_manifests() -> dict[str, str]:

@@ -12,10 +12,11 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional, TypedDict
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
 
 # A snapshot is named after the UTC time at which it was saved.
-SNAPSHOT_NAME = re.compile(r"\d{8}T\d{6}Z\.db")
+SNAPSHOT_NAME = re.compile(rf"{_timestamp.PATTERN}\.db")
 
 # The unit that uploads snapshots to the backup storage, and the kind of the members that have it.
 UPLOAD_UNIT = "etcd-upload"

@@ -20,6 +20,7 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _users
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
 
 STATE_DIRECTORY = "/var/lib/quorate"
 """Holds records of what the collection created on this host, and backup copies."""
@@ -373,11 +374,6 @@ def _back_up_content(path: str) -> str:
         os.rename(os.path.join(path, name), os.path.join(target, name))
     sync_directory(path)
     return target
-
-
-def format_timestamp(now: float | None = None) -> str:
-    """Format a time for the name of a file. Such names sort by their time."""
-    return time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(now))
 
 
 def choose_backup_path(path: str, *, folder: str) -> str:

@@ -8,7 +8,8 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
-import re
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
 
 SECRET_TYPE = "kubernetes.io/service-account-token"
 
@@ -27,7 +28,7 @@ def read_key_id(token: str) -> str:
 def compute_key_ids(bundle: str) -> list[str]:
     """Return the ID of each public key in PEM: its digest, in URL-safe base64 without padding."""
     ids = []
-    for encoded_key in re.findall(r"-----BEGIN PUBLIC KEY-----([^-]+)-----", bundle):
-        digest = hashlib.sha256(base64.b64decode(encoded_key)).digest()
+    for block in _pem.find_blocks(bundle, _pem.PUBLIC_KEY):
+        digest = hashlib.sha256(base64.b64decode(block.body)).digest()
         ids.append(base64.urlsafe_b64encode(digest).decode().rstrip("="))
     return ids

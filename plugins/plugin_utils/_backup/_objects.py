@@ -12,7 +12,7 @@ from __future__ import annotations
 import ipaddress
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem, _protobuf, _version
 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 
@@ -50,8 +50,6 @@ _KUBELET_VERSION_FIELDS = (3, 7, 7)
 _RENEW_TIME_FIELDS = (2, 4)
 _SECONDS_FIELD = 1
 _YEAR_10000 = 253402300800
-
-_CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\\\s]+)-----END CERTIFICATE-----")
 
 
 def parse_data(stored: bytes) -> dict[str, bytes]:
@@ -153,7 +151,9 @@ def replace_message(stored: bytes, message: bytes) -> bytes:
 
 def find_certificates(content: bytes) -> set[bytes]:
     """Return the base64 of each PEM certificate anywhere in the content, also inside of JSON."""
-    return {re.sub(rb"\\n|\s", b"", body) for body in _CERTIFICATE.findall(content)}
+    bodies = [re.sub(r"\\n|\s", "", block.body) for block in _pem.find_blocks(content, _pem.CERTIFICATE)]
+    # Documentation and scripts have other text between such lines.
+    return {body.encode() for body in bodies if re.fullmatch(r"[A-Za-z0-9+/=\\]+", body)}
 
 
 def _unwrap(stored: bytes) -> bytes:

@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 import dataclasses
-import time
 from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot, _snapshot_origin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
@@ -40,7 +40,7 @@ def add_revision(member: _recovery_plan.MemberData, snapshot: Path) -> _recovery
         if corrupt & {member.member, f"{_model.UNKNOWN_MEMBER:x}"} or (corrupt and not member.member):
             return dataclasses.replace(member, damage="it has the alarm CORRUPT")
         seconds = _snapshot_origin.read_last_write(snapshot)
-        written = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(seconds)) if seconds else ""
+        written = format_timestamp(seconds) if seconds else ""
         return dataclasses.replace(member, revision=_snapshot_origin.read_revision(snapshot), written=written)
     except _snapshot.SnapshotError as error:
         return dataclasses.replace(member, problem=str(error))

@@ -14,6 +14,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import ALL_AUTHORITIES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
@@ -31,7 +32,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 if TYPE_CHECKING:
     from cryptography import x509
 
-_CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----")
 _ENCODED_PEM = re.compile(rb"LS0tLS1CRUdJTi[A-Za-z0-9+/]{2}(?:[A-Za-z0-9+/]{4})+")
 """PEM in base64, as a kubeconfig has it."""
 _TOKEN_HEADER = re.compile(rb"(eyJ[\w-]{1,512})\.eyJ")
@@ -106,9 +106,9 @@ class SourceKeys:
 
     def has_certificate(self, content: bytes) -> bool:
         """Return whether content has a CA of this cluster, or a certificate that one of them has signed."""
-        for pem in _CERTIFICATE.findall(content):
+        for block in _pem.find_blocks(content, _pem.CERTIFICATE):
             with contextlib.suppress(_x509.X509Error):
-                [certificate] = _x509.read_bundle(pem)
+                [certificate] = _x509.read_bundle(block.text)
                 if any(certificate == ca or _x509.is_issued_by(certificate, ca) for ca in self.authorities):
                     return True
         return False

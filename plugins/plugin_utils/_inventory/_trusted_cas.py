@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._text_values import NotationError, as_list
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
@@ -18,8 +19,6 @@ VARIABLE = "node_trusted_cas"
 EXAMPLE = """["{{ lookup('ansible.builtin.file', inventory_dir ~ '/company-ca.crt') }}"]"""
 
 _BEGIN = "-----BEGIN CERTIFICATE-----"
-_END = "-----END CERTIFICATE-----"
-_CERTIFICATE = re.compile(f"{_BEGIN}([^-]*){_END}")
 
 
 def parse(value: Any) -> Any:
@@ -53,7 +52,7 @@ def find_expired(certificates: Iterable[str], *, now: datetime.datetime) -> Iter
 def _split_text(text: str) -> tuple[str, ...]:
     if "PRIVATE KEY" in text:
         raise NotationError("has a private key", "Remove it. Hosts need only the certificate of the CA")
-    bodies = _CERTIFICATE.findall(text)
+    bodies = [block.body for block in _pem.find_blocks(text, _pem.CERTIFICATE)]
     if not bodies and _BEGIN not in text:
         raise NotationError(
             "has an entry without a PEM certificate",
@@ -68,7 +67,7 @@ def _read_ca(body: str) -> str:
     if not _x509.HAS_LIBRARY:
         raise NotationError("cannot be read", _x509.MISSING_LIBRARY.rstrip("."))
     try:
-        [certificate] = _x509.read_bundle(f"{_BEGIN}\n{body}\n{_END}\n")
+        [certificate] = _x509.read_bundle(_pem.PemBlock(_pem.CERTIFICATE, f"\n{body}\n").text)
         # The first version of X.509 has no extensions.
         is_ca = _x509.is_ca(certificate) if certificate.version.value else _x509.is_root(certificate)
     except (_x509.X509Error, ValueError):

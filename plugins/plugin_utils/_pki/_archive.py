@@ -16,9 +16,10 @@ import re
 import tarfile
 from collections.abc import Iterable, Mapping
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _generations, _vault
 
-NAME_PATTERN = re.compile(r"\d{8}T\d{6}Z\.pki\.vault")
+NAME_PATTERN = re.compile(rf"{_timestamp.PATTERN}\.pki\.vault")
 
 
 class ArchiveError(Exception):

@@ -20,7 +20,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import format_timestamp
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _passphrases, _vault
@@ -38,7 +38,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._state_
 )
 
 ARCHIVE_DIRECTORY = "state"
-ARCHIVE_NAME = re.compile(ARCHIVE_DIRECTORY + r"/(\d{6})-\d{8}T\d{6}Z-[0-9a-f]+\.vault")
+ARCHIVE_NAME = re.compile(rf"{ARCHIVE_DIRECTORY}/(\d{{6}})-{_timestamp.PATTERN}-[0-9a-f]+\.vault")
 MAX_ARCHIVE_NUMBER = 999_999
 OWNER_FILE = ".remote-owner.json"
 """This file in each archive has the name of the cluster, and how Ansible reaches its masters."""
@@ -185,7 +185,7 @@ class State:
             number = self._choose_next_number(names)
             _records.advance(str(self.directory))
 
-            name = f"{ARCHIVE_DIRECTORY}/{number:06}-{format_timestamp()}-{secrets.token_hex(2)}.vault"
+            name = f"{ARCHIVE_DIRECTORY}/{number:06}-{_timestamp.format_timestamp()}-{secrets.token_hex(2)}.vault"
             files = self._read_local_files()
             self._refuse_retired_passphrase(files)
             returns = history.returns + 1 if self.is_older() else history.returns
@@ -414,7 +414,7 @@ class State:
         directory = self.directory / REPLACED_DIRECTORY
         _local.make_private_directory(str(directory))
         _local.write_private(str(directory / ".gitignore"), b"*\n")
-        path = directory / f"{format_timestamp()}-{secrets.token_hex(2)}.pki.vault"
+        path = directory / f"{_timestamp.format_timestamp()}-{secrets.token_hex(2)}.pki.vault"
         _local.write_private(str(path), _archive.create_archive(_state_plan.extract_pki(files), self.passphrase))
         return path
 

@@ -9,12 +9,12 @@ Whoever has the key of the members chooses the names and the content of these fi
 from __future__ import annotations
 
 import dataclasses
-import datetime
 import re
 import time
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_NAME
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote
@@ -55,16 +55,10 @@ def parse_uploads(upload_times: Mapping[str, float], *, now: float) -> list[Uplo
     for name, uploaded in upload_times.items():
         match = NAME.fullmatch(name)
         if match:
-            is_misdated = _parse_time(match["file"]) > min(uploaded, now) + CLOCK_SKEW_SECONDS
+            saved = _timestamp.parse_timestamp(match["file"], suffix=".db")
+            is_misdated = saved is None or saved > min(uploaded, now) + CLOCK_SKEW_SECONDS
             uploads.append(Upload(match["member"], match["file"], is_misdated))
     return sorted(uploads, key=lambda upload: (upload.file, upload.member))
-
-
-def _parse_time(file: str) -> float:
-    try:
-        return datetime.datetime.strptime(file, "%Y%m%dT%H%M%S%z.db").timestamp()
-    except ValueError:
-        return float("inf")
 
 
 def find_newest_files(uploads: Iterable[Upload]) -> dict[str, str]:

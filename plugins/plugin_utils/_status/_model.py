@@ -14,7 +14,7 @@ import math
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation, _timestamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
@@ -357,14 +357,15 @@ class ClusterFacts:
         return not self.api.is_ready and self.is_outdated([_finding.Kind.OTHER_AUTHORITIES])
 
 
-def parse_time(value: Any, pattern: str = "%Y-%m-%dT%H:%M:%SZ") -> float:
+def parse_time(value: Any) -> float:
     """Convert a time in UTC to seconds since the epoch. Return 0 if the text has another format."""
     try:
-        return datetime.datetime.strptime(str(value), pattern).replace(tzinfo=datetime.timezone.utc).timestamp()
+        parsed = datetime.datetime.strptime(str(value), "%Y-%m-%dT%H:%M:%SZ")
     except ValueError:
         return 0.0
+    return parsed.replace(tzinfo=datetime.timezone.utc).timestamp()
 
 
 def find_newest_snapshot_time(names: Iterable[Any]) -> float:
     """Return the time of the newest snapshot, by the names of the files; 0 if there is none."""
-    return max((parse_time(name, "%Y%m%dT%H%M%SZ.db") for name in names), default=0.0)
+    return max((_timestamp.parse_timestamp(str(name), suffix=".db") or 0.0 for name in names), default=0.0)

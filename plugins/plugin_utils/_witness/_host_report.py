@@ -11,10 +11,10 @@ import dataclasses
 import hashlib
 import json
 import os
-import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import RECORD as ADOPTION
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
@@ -48,7 +48,6 @@ RUNTIME_CONFIG_FILES = ("/etc/containerd/config.toml", "/etc/crio/crio.conf")
 """Besides units, these files name binaries."""
 SIGNING_KEYS = (_host_files.SIGNING_KEY, _host_files.CONTROLLER_SIGNING_KEY)
 
-PEM_BLOCK = re.compile(r"-----BEGIN [A-Z ]+-----([^-]*)-----END")
 
 _PEERS_SHAPE = expect_list(expect_fields({"name": TEXT, "address": TEXT, "runs": BOOLEAN}))
 _PEER_LIST_SHAPE = allow_none(expect_fields({"is_current": BOOLEAN, "others": _PEERS_SHAPE}))
@@ -211,9 +210,9 @@ def from_dict(data: Mapping[str, Any]) -> HostReport:
 def list_pem_ids(bundle: str) -> list[str]:
     """Return the ID of each certificate or public key in a bundle, which is the SHA-256 of its DER form."""
     ids = []
-    for block in PEM_BLOCK.findall(bundle):
+    for block in _pem.find_blocks(bundle):
         try:
-            der = base64.b64decode(block.encode())
+            der = base64.b64decode(block.body.encode())
         except binascii.Error:
             continue
         ids.append(hashlib.sha256(der).hexdigest())

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import os
 import tempfile
-import time
 from collections.abc import Mapping
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 
 COPIES_DIRECTORY = ".replaced"
@@ -38,8 +38,7 @@ def write(directory: str, files: Mapping[str, bytes | None]) -> str:
     if old_files:
         parent = os.path.join(directory, COPIES_DIRECTORY)
         _local.make_private_directory(parent)
-        timestamp = time.strftime("%Y%m%dT%H%M%SZ-", time.gmtime())
-        copies = tempfile.mkdtemp(prefix=timestamp, dir=parent)
+        copies = tempfile.mkdtemp(prefix=f"{format_timestamp()}-", dir=parent)
         _write_files(copies, old_files)
     _write_files(directory, files)
     return copies
