@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _new_hosts,
     _run_folder,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial, _version_reach
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary, _timers
@@ -148,6 +148,7 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
         done=[line for line in arguments["done"] if line],
         applications=_applications.format_notes(is_check=is_check),
         outdated=outdated,
+        version_gaps=_run_folder.read(_version_reach.GAPS, ()),
         then=next_steps,
     )
 

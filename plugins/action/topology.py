@@ -45,6 +45,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _trial,
     _trial_checks,
     _version_checks,
+    _version_reach,
     _versions,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, Inventory
@@ -453,6 +454,13 @@ class ActionModule(_base.LocalAction):
                 inventory, read_template=templates.source, restores=state.playbook.replaces_etcd
             ),
         )
+        reach = _version_reach.Reach(inventory, topology, pool_kinds)
+        if state.playbook.upgrades:
+            play_hosts = set(state.task_vars.get("ansible_play_hosts_all") or ())
+            if problems := reach.check_upgrade_only(play_hosts):
+                return _build_failure(problems, hosts=inventory.hosts, arguments=state.arguments)
+        if state.playbook.name:
+            _run_folder.write(_version_reach.GAPS, reach.describe_gaps(upgrades=state.playbook.upgrades))
         _run_plan.save(_decide.begin_plan(topology, state.groups, state.playbook))
         return {"topology": topology, "converted": _list_variables_to_convert(state)}
 

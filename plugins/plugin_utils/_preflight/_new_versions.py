@@ -18,7 +18,7 @@ FROM_DEFAULTS = "the defaults of the collection"
 
 
 def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
-    """Note the versions that change, and the newer defaults that a limited upgrade leaves out."""
+    """Note the versions that change, those that nothing uses, and the defaults that a limited upgrade leaves out."""
     topology = facts.topology
     recorded = topology.get("recorded_versions", {})
     versions = topology["versions"]
@@ -31,6 +31,9 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     for source, changes in changes_by_source.items():
         if changes:
             yield PreflightFinding(f"New versions from {source}: {', '.join(changes)}.", NOTE)
+    unused = [package for package in topology.get("named_versions", []) if package not in packages]
+    if unused and facts.applies_inventory:
+        yield PreflightFinding(f"cluster_versions names {', '.join(unused)}, which no host gets.", NOTE)
     if not facts.upgrades:
         return
     held_back = [package for package in packages if topology["upgrade_versions"][package] != versions[package]]

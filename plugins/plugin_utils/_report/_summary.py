@@ -79,6 +79,7 @@ class Run:
         done: what the playbook has to say.
         applications: the lines about those that were or are down.
         outdated: which pods still have to be replaced.
+        version_gaps: where a version that the run was asked for has no effect.
         then: what to do next.
     """
 
@@ -94,6 +95,7 @@ class Run:
     done: Sequence[str] = ()
     applications: Sequence[str] = ()
     outdated: Sequence[str] = ()
+    version_gaps: Sequence[str] = ()
     then: Sequence[str] = ()
 
 
@@ -127,6 +129,7 @@ def format_summary(run: Run) -> list[str]:
     lines.extend(run.applications)
     lines.extend(run.done)
     lines.extend(f"Not in effect yet: {line}" for line in run.outdated[:SHOWN_LINES])
+    lines.extend(f"Not in effect everywhere: {line}" for line in run.version_gaps)
     if run.has_hooks:
         lines.append("Hooks may change more than this summary shows.")
     if run.left_out:

@@ -42,6 +42,7 @@ argument_specs:
         description:
           - Packages that the playbook upgrade brings to the defaults of the collection, as a list or separated by commas. By default all.
           - The others keep their versions. Versions that the inventory names always apply.
+          - The run is refused if none of its hosts would get any of these packages.
           - An empty value is refused.
         type: list
         elements: str

@@ -74,6 +74,16 @@ def test_one_package_is_upgraded_alone(cluster):
     assert [has(cluster, name, {**OLD, "runc": NEW["runc"]}) for name in ("m1", "w0001")] == [True, True]
 
 
+def test_runc_is_not_patched_silently_on_docker_nodes(cluster, tmp_path):
+    docker = cluster.copy(tmp_path / "docker")
+    docker.groups["workers"]["w0001"]["container_runtime_name"] = "docker"
+    only = "--extra-vars=upgrade_only=runc"
+    refused = docker.playbook("upgrade", only, "--limit=w0001")
+    assert (refused.code, refused.calls) == (2, [])
+    assert "docker brings its own runc to w0001" in refused.output
+    assert "Not in effect everywhere: runc" in docker.playbook("upgrade", only, "--check").ok().output
+
+
 def test_older_collection_with_an_older_record_finishes_a_killed_upgrade(cluster):
     before = (cluster.inventory / RECORD).read_text()
     assert cluster.playbook("upgrade", kill_after=("m1", 2)).code < 0
