@@ -16,7 +16,14 @@ spec:
         pre.hook.backup.velero.io/command: '["sh", "-c", "rm -rf /data/copy && pg_basebackup --pgdata=/data/copy --checkpoint=fast"]'
         pre.hook.backup.velero.io/timeout: 1h
     spec:
-      securityContext: {runAsUser: 999, runAsGroup: 999, runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+      securityContext:
+        runAsUser: 999
+        runAsGroup: 999
+        runAsNonRoot: true
+        seccompProfile: {type: RuntimeDefault}
+        # Most storage drivers create volumes that only root can write.
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
       initContainers:
         - name: prepare
           image: docker.io/library/postgres:15
@@ -34,6 +41,8 @@ spec:
                 # A restored volume. If it has no copy, this fails, and no empty database starts.
                 mv copy live
               fi
+              # fsGroup lets the group write, which PostgreSQL refuses.
+              chmod 0700 live
           volumeMounts:
             - {name: data, mountPath: /data}
       containers:

@@ -25,13 +25,15 @@ MAX_PAGES = 5
 METADATA_ONLY = {"Accept": "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"}
 SELECTED_NODE = "volume.kubernetes.io/selected-node"
 """With this annotation of a claim, the scheduler asks for its volume."""
+EXCLUDED_VOLUMES = "backup.velero.io/backup-volumes-excludes"
+"""This annotation of a pod lists the volumes whose files Velero does not copy."""
 
 Entry = TypeVar("Entry")
 
 
 @dataclasses.dataclass(frozen=True)
 class Listing:
-    """A request for the objects of one resource in all namespaces.
+    """A request for the objects of one resource, by default in all namespaces.
 
     Attributes:
         prefix: path of the group and version.
@@ -40,6 +42,7 @@ class Listing:
         labels: a label selector.
         metadata_only: whether the API server leaves out everything else.
         page: objects in one request.
+        namespace: the only namespace to read.
     """
 
     prefix: str
@@ -48,6 +51,7 @@ class Listing:
     labels: str = ""
     metadata_only: bool = False
     page: int = 1000
+    namespace: str = ""
 
     def path(self, *, name: str = "", namespace: str = "") -> _client.ApiPath:
         return _client.Resource(self.prefix, self.plural, namespaced=True).path(name=name, namespace=namespace)
@@ -109,7 +113,8 @@ class ApiReader:
             query["labelSelector"] = listing.labels
         objects: list[KubernetesObject] = []
         with self.connect(headers=METADATA_ONLY if listing.metadata_only else None) as client:
-            pages = _client.list_pages(client, listing.path(), size=listing.page, query=query)
+            path = listing.path(namespace=listing.namespace)
+            pages = _client.list_pages(client, path, size=listing.page, query=query)
             for _number in range(MAX_PAGES):
                 if time.monotonic() > self._deadline:
                     raise _client.KubernetesError(
@@ -126,8 +131,9 @@ def _trim(obj: dict[str, Any]) -> KubernetesObject:
     """Remove the largest parts of an object, which no probe needs."""
     obj["metadata"].pop("managedFields", None)
     annotations = obj["metadata"].pop("annotations", None) or {}
-    if SELECTED_NODE in annotations:
-        obj["metadata"]["annotations"] = {SELECTED_NODE: annotations[SELECTED_NODE]}
+    needed = {name: annotations[name] for name in (SELECTED_NODE, EXCLUDED_VOLUMES) if name in annotations}
+    if needed:
+        obj["metadata"]["annotations"] = needed
     for version in get_field(obj, "spec", "versions") or []:
         version.pop("schema", None)
     return obj

@@ -6,7 +6,8 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Iterable, Iterator, Sequence
+import math
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
@@ -20,12 +21,21 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._mode
     is_terminating,
     parse_timestamp,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import CLAIMS, Listing, ProbeContext
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import (
+    CLAIMS,
+    EXCLUDED_VOLUMES,
+    Listing,
+    ProbeContext,
+)
 
 CLAIM_LABEL = "velero.io/pvc-uid"
 BACKUP_LABEL = "velero.io/backup-uid"
 SCHEDULE_LABEL = "velero.io/schedule-name"
 EXCLUDE_LABEL = "velero.io/exclude-from-backup"
+"""Velero leaves out an object with this label. For a claim, it still copies the files."""
+
+MAX_NAMESPACES = 100
+"""Of which the pods are read."""
 
 VELERO = "/apis/velero.io/v1"
 SCHEDULES = Listing(VELERO, "schedules")
@@ -44,10 +54,10 @@ PUBLIC_PASSWORD = base64.b64encode(b"static-passw0rd").decode()
 
 def probe_volume_backups(context: ProbeContext) -> Iterator[Symptom]:
     """Find what is wrong with Velero. Also yield a symptom with the cause LAST_BACKUP for each claim."""
-    claims = [claim for claim in context.list_objects(CLAIMS) if _needs_backup(claim)]
+    claims = [claim for claim in context.list_objects(CLAIMS) if _holds_data(claim)]
     schedules = _list_schedules(context)
     if not schedules:
-        yield from (Symptom(format_name(claim), LAST_BACKUP) for claim in claims)
+        yield from (Symptom(format_name(claim), LAST_BACKUP) for claim in claims if not _is_left_out(claim))
         return
 
     for namespace in sorted({schedule["metadata"]["namespace"] for schedule in schedules}):
@@ -61,8 +71,10 @@ def probe_volume_backups(context: ProbeContext) -> Iterator[Symptom]:
     if context.limits:
         # The newest copy of a volume may be in the part of a list that was not read.
         return
+    yield from _check_left_out_claims(context, [claim for claim in claims if claim["metadata"]["uid"] in times])
+
     has_snapshots = any(_has_snapshots(backup) for backup in backups)
-    for claim in claims:
+    for claim in _select_wanted_claims(context, claims, times=times, backups=backups):
         saved_at = times.get(claim["metadata"]["uid"], 0.0)
         if has_snapshots and not saved_at:
             context.limits.append("those that may be in snapshots")
@@ -71,11 +83,62 @@ def probe_volume_backups(context: ProbeContext) -> Iterator[Symptom]:
         yield attach_object(symptom, "schedule.velero.io", _choose_schedule(schedules, claim))
 
 
-def _needs_backup(claim: KubernetesObject) -> bool:
+def _holds_data(claim: KubernetesObject) -> bool:
     is_bound = get_field(claim, "status", "phase") == "Bound"
     is_ephemeral = any(owner["kind"] == "Pod" for owner in claim["metadata"].get("ownerReferences") or [])
-    is_excluded = _get_label(claim, EXCLUDE_LABEL) == "true"
-    return is_bound and not (is_ephemeral or is_excluded or is_terminating(claim))
+    return is_bound and not (is_ephemeral or is_terminating(claim))
+
+
+def _is_left_out(claim: KubernetesObject) -> bool:
+    return _get_label(claim, EXCLUDE_LABEL) == "true"
+
+
+def _check_left_out_claims(context: ProbeContext, copied: Iterable[KubernetesObject]) -> Iterator[Symptom]:
+    """Find the claims whose label keeps only the object out of the backups, and not the files."""
+    claims = [claim for claim in copied if _is_left_out(claim)]
+    pods = _list_pods(context, claims)
+    for claim in claims:
+        if not all(_list_exclusions(claim, pods)):
+            cause = f"has the label {EXCLUDE_LABEL}, but Velero still copies its files, and cannot restore the claim"
+            yield attach_object(Symptom(f"the claim {format_name(claim)}", cause), "persistentvolumeclaim", claim)
+
+
+def _select_wanted_claims(
+    context: ProbeContext,
+    claims: Iterable[KubernetesObject],
+    *,
+    times: Mapping[str, float],
+    backups: Iterable[KubernetesObject],
+) -> list[KubernetesObject]:
+    """Return the claims that neither their label nor the annotations of all their pods exclude."""
+    wanted = [claim for claim in claims if not _is_left_out(claim)]
+    # Pods are large, so they are read only for the claims that the last backup lacks.
+    last_start = max((_get_start_time(backup) for backup in backups if _is_usable(backup)), default=math.inf)
+    pods = _list_pods(context, [claim for claim in wanted if times.get(claim["metadata"]["uid"], 0.0) < last_start])
+    return [claim for claim in wanted if set(_list_exclusions(claim, pods)) != {True}]
+
+
+def _list_pods(context: ProbeContext, claims: Iterable[KubernetesObject]) -> dict[str, list[KubernetesObject]]:
+    """Return the pods in the namespaces of these claims, by namespace."""
+    namespaces = sorted({claim["metadata"]["namespace"] for claim in claims})
+    return {
+        namespace: context.list_objects(Listing("/api/v1", "pods", page=200, namespace=namespace))
+        for namespace in context.take_first(MAX_NAMESPACES, namespaces, noun="pods of the namespaces")
+    }
+
+
+def _list_exclusions(claim: KubernetesObject, pods: Mapping[str, Sequence[KubernetesObject]]) -> list[bool]:
+    """Say for each use of a claim whether its pod excludes it. If a pod runs, those that do not are ignored."""
+    running: list[bool] = []
+    others: list[bool] = []
+    for pod in pods.get(claim["metadata"]["namespace"], ()):
+        # Like Velero, keep the spaces around a name.
+        excluded = (get_field(pod, "metadata", "annotations", EXCLUDED_VOLUMES) or "").split(",")
+        exclusions = running if get_field(pod, "status", "phase") == "Running" else others
+        for volume in get_field(pod, "spec", "volumes") or []:
+            if get_field(volume, "persistentVolumeClaim", "claimName") == claim["metadata"]["name"]:
+                exclusions.append(volume["name"] in excluded)
+    return running or others
 
 
 def _list_schedules(context: ProbeContext) -> list[KubernetesObject]:

@@ -61,6 +61,8 @@ def _suggest_backup(claim: Symptom) -> str:
 def _suggest_inspection(symptom: Symptom) -> str:
     if symptom.kind == "secret":
         return f"See {PAGE}#change-the-password"
+    if symptom.kind == "persistentvolumeclaim":
+        return f"See {PAGE}#leave-a-volume-out"
     if symptom.kind == "backup.velero.io":
         return f"velero --namespace={symptom.namespace} backup describe {symptom.name}"
     return _symptoms.format_kubectl(symptom)

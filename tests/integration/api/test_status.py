@@ -963,6 +963,49 @@ def test_each_volume_needs_a_recent_copy_whatever_the_backup_reports(status):
     assert [one["what"] for one in report["unchecked"]] == ["the backups of volumes (those that may be in snapshots)"]
 
 
+def create_user_of_claim(status, name, claim, *, excludes=None, phase="Running"):
+    """Create a pod that has the claim as its volume data."""
+    annotations = {"backup.velero.io/backup-volumes-excludes": excludes} if excludes else {}
+    volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}]
+    status.create(PODS, {"metadata": {"name": name, "annotations": annotations}, "spec": {**SPEC, "volumes": volumes}})
+    status.cluster.patch(f"{PODS}/{name}/status", {"status": {"phase": phase}})
+
+
+def test_volume_needs_no_copy_if_all_its_pods_exclude_it(status):
+    velero = Velero(status)
+    velero.install()
+    claims = {name: create_claim(status, name) for name in ("cache", "formerly-saved", "shared", "spaced", "typo")}
+    velero.back_up("first", {claims["formerly-saved"]: "Completed"}, days=9)
+    velero.back_up("last", {}, days=0)
+    create_user_of_claim(status, "cache", "cache", excludes="tmp,data")
+    create_user_of_claim(status, "migration", "cache", phase="Succeeded")
+    create_user_of_claim(status, "job", "formerly-saved", excludes="data", phase="Succeeded")
+    create_user_of_claim(status, "reader", "shared", excludes="data")
+    create_user_of_claim(status, "writer", "shared")
+    create_user_of_claim(status, "spaced", "spaced", excludes="tmp, data")
+    create_user_of_claim(status, "typo", "typo", excludes="typo")
+    assert status("volume_backups") == [
+        "warning: Velero has no backup of the claim default/shared, default/spaced, default/typo"
+    ]
+
+
+def test_label_of_a_claim_is_reported_while_velero_copies_its_files(status):
+    velero = Velero(status)
+    velero.install()
+    labels = {"velero.io/exclude-from-backup": "true"}
+    claims = {name: create_claim(status, name, labels=labels) for name in ("copied", "mended", "unused", "skipped")}
+    del claims["skipped"]
+    velero.back_up("last", dict.fromkeys(claims.values(), "Completed"), days=0)
+    create_user_of_claim(status, "copied", "copied")
+    create_user_of_claim(status, "mended", "mended", excludes="data")
+    create_user_of_claim(status, "skipped", "skipped")
+    assert status("volume_backups") == [
+        "warning: the claim default/copied has the label velero.io/exclude-from-backup, "
+        "but Velero still copies its files, and cannot restore the claim"
+    ]
+    assert status.commands == ["See docs/volumes.md#leave-a-volume-out"]
+
+
 def test_what_keeps_velero_from_making_safe_backups(status):
     velero = Velero(status)
     velero.install()
