@@ -122,11 +122,8 @@
     version: 1.20.0
     namespace: kube-system
   csi-driver-nfs:
-    chart: csi-driver-nfs
-    repository: https://raw.githubusercontent.com/kubernetes-csi/csi-driver-nfs/master/charts
+    # Its other keys are those of docs/storage.md.
     previous: 4.12.1
-    version: 4.13.4
-    namespace: kube-system
   sealed-secrets:
     chart: sealed-secrets
     repository: https://bitnami-labs.github.io/sealed-secrets

@@ -9,6 +9,7 @@ from typing import Any
 import yaml
 
 from lab.versions import NEWEST
+from tests.manual.reader import blocks
 
 from . import sources
 
@@ -17,7 +18,11 @@ Group = dict[str, dict[str, Any]]
 
 
 def read_groups() -> list[Group]:
-    return yaml.safe_load(Path(__file__).with_name("catalog.yml").read_text(encoding="utf-8"))
+    """Read the catalog. An entry that the manual shows gets its settings from there."""
+    groups = yaml.safe_load(Path(__file__).with_name("catalog.yml").read_text(encoding="utf-8"))
+    (block,) = blocks("nfs")
+    shown = yaml.safe_load(block.text)["addons_extra"]
+    return [{name: {**shown.get(name, {}), **entry} for name, entry in group.items()} for group in groups]
 
 
 def select(groups: list[Group], names: Collection[str]) -> list[Group]:

@@ -6,13 +6,17 @@ import base64
 import dataclasses
 import json
 import re
+import shlex
 import shutil
 import tarfile
+import tempfile
+from pathlib import Path
 
 import yaml
 
 from tests.cluster.database import PASSWORD
 from tests.cluster.lab_command import run_lab_command
+from tests.cluster.notebook import IMAGE as BUSYBOX
 from tests.cluster.notebook import Notebook
 from tests.cluster.playbook import assert_unchanged
 from tests.cluster.secrets import TEST_SECRET
@@ -22,7 +26,16 @@ from tests.manual.reader import blocks
 
 HOOK = "pre.hook.backup.velero.io/command"
 CLAIM = "shop/data-database-0"
+CACHE = Path(__file__).with_name("cache.yml")
+WAIT_FOR_CACHE = "kubectl rollout status deployment/cache --namespace=shop --timeout=5m"
 ON_W1 = ("--all-namespaces", "--field-selector=spec.nodeName=w1", "--output=name")
+# user::rw-, user:33:r--, group::r--, mask::rw-, other::---, in the format of the kernel.
+ACL = "02000000 01000600ffffffff 0200040021000000 04000400ffffffff 10000600ffffffff 20000000ffffffff"
+SET_ATTRIBUTES = (
+    "open('marked', 'w').close(); os.setxattr('marked', 'user.colour', b'blue'); "
+    f"os.setxattr('marked', 'system.posix_acl_access', bytes.fromhex('{ACL}'))"
+)
+SHOW_ATTRIBUTES = "print([os.getxattr('marked', name) for name in ('user.colour', 'system.posix_acl_access')])"
 
 
 def run(reader, playbook, options=""):
@@ -69,6 +82,12 @@ def move_volume(reader, real):
     mover.type("".join(mover.text(block) for block in blocks("volume-move")))
 
 
+def run_in_volume(reader, login, code):
+    """Run Python on a host, in the directory of the database's volume."""
+    command = f"cd /var/lib/local-path/*database-0 && python3 -c {shlex.quote(f'import os; {code}')}"
+    return reader.type(f"{login} {shlex.quote(command)}").output
+
+
 def remove_worker(reader, name, options=""):
     run(reader, "remove", f"-e remove_hosts={name} {options}")
     groups = yaml.safe_load((reader.directory / "inventory/hosts.yml").read_text(encoding="utf-8"))
@@ -104,23 +123,91 @@ def alert(name):
     return f'ALERTS{{alertname="{name}", schedule="velero-daily"}}'
 
 
-def test_bucket_has_no_secret(reader, tmp_path):
-    reader.type(f"velero backup download {list_backups_of_database(reader)[-1]} --output={tmp_path}/objects.tar.gz")
-    with tarfile.open(tmp_path / "objects.tar.gz") as archive:
-        objects = b"".join(archive.extractfile(member).read() for member in archive if member.isfile())
+def read_objects(reader, backup):
+    """Return the files that a backup has in the bucket, by their paths."""
+    with tempfile.TemporaryDirectory() as folder:
+        reader.type(f"velero backup download {backup} --output={folder}/objects.tar.gz")
+        with tarfile.open(f"{folder}/objects.tar.gz") as archive:
+            return {member.name: archive.extractfile(member).read() for member in archive if member.isfile()}
+
+
+def test_bucket_has_no_secret(reader):
+    objects = b"".join(read_objects(reader, list_backups_of_database(reader)[-1]).values())
     assert b"data-database-0" in objects
     for secret in (PASSWORD.encode(), TEST_SECRET.encode()):
         assert secret not in objects
         assert base64.b64encode(secret) not in objects
 
 
+def test_only_the_annotation_of_a_pod_leaves_its_volume_out(reader, kubectl):
+    claim, label = ("pvc/cache", "--namespace=shop"), "velero.io/exclude-from-backup"
+    kubectl("create", "--filename=-", stdin=CACHE.read_text(encoding="utf-8").replace("IMAGE", BUSYBOX))
+    reader.type(WAIT_FOR_CACHE)
+    reader.type("kubectl exec deployment/cache --namespace=shop -- sh -c 'echo cached > /data/file'")
+    assert list_findings(reader) == ["Velero has no backup of the claim shop/cache"]
+
+    kubectl("label", *claim, f"{label}=true")
+    backup = back_up(reader)
+    assert has_copy_of_cache(reader, backup)
+    claims = [path for path in read_objects(reader, backup) if path.startswith("resources/persistentvolumeclaims/")]
+    assert {Path(path).stem for path in claims} == {"data-database-0"}
+    [finding] = list_findings(reader)
+    assert finding.startswith(f"the claim shop/cache has the label {label}")
+
+    kubectl("label", *claim, f"{label}-")
+    reader.follow("velero-exclude")
+    reader.type(WAIT_FOR_CACHE)
+    backup = back_up(reader)
+    assert not has_copy_of_cache(reader, backup)
+
+    reader.type("kubectl delete deployment/cache pvc/cache --namespace=shop --cascade=foreground")
+    output = reader.type(f"velero restore create --from-backup={backup} --selector=app=cache --wait").output
+    assert "with status: Completed." in output
+    reader.type(WAIT_FOR_CACHE)
+    assert reader.type("kubectl exec deployment/cache --namespace=shop -- ls /data").output == ""
+    # The claim is a new one, of which Velero has no copy.
+    assert list_findings(reader) == []
+    reader.type("kubectl delete deployment/cache pvc/cache --namespace=shop --cascade=foreground")
+
+
+def has_copy_of_cache(reader, backup):
+    rows = [line.split() for line in reader.follow("velero-list").output.splitlines()]
+    return any(row[:2] == [backup, "shop"] and row[2].startswith("cache-") for row in rows)
+
+
+def test_backup_for_leaving_has_the_secrets(reader):
+    assert "with status: Completed." in reader.follow("velero-leave").output
+    assert "leaving" in list_backups_of_database(reader)
+    assert base64.b64encode(PASSWORD.encode()) in b"".join(read_objects(reader, "leaving").values())
+    reader.type("velero backup delete leaving --confirm")
+    wait_until("the deletion", lambda: "leaving" not in list_backups_of_database(reader), within=180, every=2)
+
+
+def test_volumes_move_to_a_larger_disk(reader, database, login):
+    """A directory stands for the disk."""
+    database.create_table()
+    with database.writing():
+        mover = dataclasses.replace(reader, real={"ssh root@192.0.2.22": login["w2"]})
+        copy, uncordon = blocks("larger-disk")
+        reader.type(f"{login['w2']} 'mkdir /mnt/new'")
+        assert mover.do(copy).output.endswith("copied\n")
+    volumes = "/var/lib/local-path"
+    reader.type(f"{login['w2']} 'mv {volumes} {volumes}.old && mkdir {volumes} && mount --bind /mnt/new {volumes}'")
+    mover.do(uncordon)
+    reader.type("kubectl rollout status statefulset/database --namespace=shop --timeout=5m")
+    assert database.count_rows() >= database.find_last_acknowledged()
+
+
 def test_database_moves_off_a_worker_without_losing_a_row(reader, database, kubectl, login):
     assert find_node(kubectl) == "w2"
-    database.create_table()
+    attributes = run_in_volume(reader, login["w2"], f"{SET_ATTRIBUTES}; {SHOW_ATTRIBUTES}")
+    # As with most storage drivers. The hooks of later backups have to write there.
+    run_in_volume(reader, login["w2"], "os.chown('.', 0, 0); os.chmod('.', 0o755)")
     with database.writing():
         move_volume(reader, {"ssh root@192.0.2.22": login["w2"], "ssh root@192.0.2.21": login["w1"]})
     remove_worker(reader, "w2")
 
+    assert run_in_volume(reader, login["w1"], SHOW_ATTRIBUTES) == attributes
     assert find_node(kubectl) == "w1"
     assert database.count_rows() >= database.find_last_acknowledged()
     assert not database.has_started_from_base_backup()
@@ -159,8 +246,8 @@ def test_volume_returns_from_the_disk_of_a_lost_host(reader, api, kubectl, login
     real = {
         "database": "notebook",
         "shop": "default",
-        'ssh root@192.0.2.22 "tar --create --sparse --numeric-owner --directory=/': (
-            f'{login["m1"]} "tar --create --sparse --numeric-owner --directory=/mnt/old'
+        'ssh root@192.0.2.22 "tar --create --sparse --numeric-owner --xattrs --directory=/': (
+            f'{login["m1"]} "tar --create --sparse --numeric-owner --xattrs --directory=/mnt/old'
         ),
         "ssh root@192.0.2.21": login["m1"],
         "w2": "w1",

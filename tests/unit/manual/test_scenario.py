@@ -22,7 +22,8 @@ PLAY RECAP ***
 
 @pytest.mark.parametrize(("kind", "call"), [("run", r"follow\(|blocks\(|to_run\(.*, "), ("output", r"sees\(")])
 def test_markers_are_those_that_tests_use(kind, call):
-    sources = [*pages.ROOT.glob("molecule/*/*/*.py"), *pages.ROOT.glob("tests/integration/**/*.py")]
+    patterns = ("molecule/*/*/*.py", "tests/integration/**/*.py", "tests/catalog/*.py")
+    sources = [path for pattern in patterns for path in pages.ROOT.glob(pattern)]
     used = {
         name for path in sources for name in re.findall(rf'\b(?:{call})"([\w-]+)"', path.read_text(encoding="utf-8"))
     }
