@@ -8,8 +8,9 @@
 # once       likewise, but only the first one that has answered, because the step works on the whole cluster
 # needs      a field of the plan that has to be true or filled. unless is the opposite
 # instance   events, for the etcd for Events
-# with_hooks the tasks in place of run, if the inventory has the hook before_host or after_host. So a hook that is not set costs no task
-# preview    the tasks in place of run, in check mode without these hooks. Nothing is interrupted, so all hosts take them together
+# hook       the hook that the step runs, with hook_step as its variable. It is a step of its own, so that it costs no task if it is not set
+# has_hooks  the tasks run the hooks before_host and after_host themselves, because all of them belong to the turn of one host
+# preview    the tasks in place of run, in check mode, unless the step has hooks to run. Nothing is interrupted, so all hosts take them together
 # compares   the step finds out itself what differs. So the stages preview and verify run it too, in check mode, or the tasks that this names
 # part       the part of the definition that it compares. A host takes the step only if the module compare_host finds that this part differs
 # checks     the step also checks what the definition does not show. So the stage verify runs it, even if its part does not differ
@@ -111,13 +112,13 @@ etcd:
   - {name: Start etcd, run: etcd/start, hosts: changes.start_etcd}
   - {name: Join etcd, run: etcd/join, each: order.join_etcd.hosts}
   - {name: Prepare etcd for an older version, run: etcd/downgrade, once: order.restart_etcd.hosts}
-  - {name: Restart etcd, run: etcd/roll, with_hooks: etcd/roll_with_hooks, each: order.restart_etcd.hosts}
+  - {name: Restart etcd, run: etcd/roll, has_hooks: true, each: order.restart_etcd.hosts}
   # Before the API servers, which do not start without it.
   - {name: Bootstrap the etcd for Events, run: etcd/bootstrap, instance: events, hosts: changes.bootstrap_events}
   - {name: Start the etcd for Events, run: etcd/start, instance: events, hosts: changes.start_events}
   - {name: Join the etcd for Events, run: etcd/join, instance: events, each: order.join_events.hosts}
   - {name: Prepare the etcd for Events for an older version, run: etcd/downgrade, instance: events, once: order.restart_events.hosts}
-  - {name: Restart the etcd for Events, run: etcd/roll, with_hooks: etcd/roll_with_hooks, instance: events, each: order.restart_events.hosts}
+  - {name: Restart the etcd for Events, run: etcd/roll, has_hooks: true, instance: events, each: order.restart_events.hosts}
   - {name: Keep nodes out of the etcd for Events, run: etcd/protect_events, once: changes.protect_events, compares: true}
   - {name: Store the pod network in etcd, run: cluster/store_network, once: changes.store_network, compares: true}
   - {name: Change the snapshot timer, run: etcd/snapshot_timer, hosts: changes.change_snapshot_timer}
@@ -134,7 +135,7 @@ rejoin:
 control_plane:
   - name: Restart the API server
     run: masters/roll_api_server
-    with_hooks: masters/roll_api_server_with_hooks
+    has_hooks: true
     preview: masters/preview_api_server
     each: order.restart_api_servers.hosts
   - {name: Remove the etcd for Events, run: etcd/remove_events, hosts: changes.remove_events}
@@ -163,7 +164,12 @@ start_nodes:
 
 # The play has one batch of nodes at a time.
 restart_node:
-  - {name: Run the hook before_host, run: cluster/before_node, hosts: order.restart_nodes.hosts, needs: run.has_before_host_hook}
+  - name: Run the hook before_host
+    run: cluster/host_hook
+    hook: before_host
+    hook_step: restart_nodes
+    hosts: order.restart_nodes.hosts
+    needs: run.has_before_host_hook
   - {name: Drain the node, run: workers/drain_node, hosts: order.drain_nodes, unless: run.has_drain_hook}
   - {name: Drain the node between its hooks, run: workers/drain, hosts: order.drain_nodes, needs: run.has_drain_hook}
   - {name: Mark the canary, run: smoke_test/mark_canary, hosts: changes.canaries}
@@ -172,11 +178,21 @@ restart_node:
   - {name: Uncordon the node, run: workers/uncordon, hosts: order.restart_nodes.hosts}
   # The step before has waited for it, but has left it cordoned.
   - {name: Test the canary, run: smoke_test/test_canary, hosts: changes.canaries}
-  - {name: Run the hook after_host, run: cluster/after_node, hosts: order.restart_nodes.hosts, needs: run.has_after_host_hook}
+  - name: Run the hook after_host
+    run: cluster/after_node
+    hook: after_host
+    hook_step: restart_nodes
+    hosts: order.restart_nodes.hosts
+    needs: run.has_after_host_hook
 
 # Likewise.
 reboot_host:
-  - {name: Run the hook before_host, run: reboot/before_host, hosts: order.reboot_hosts.hosts, needs: run.has_before_host_hook}
+  - name: Run the hook before_host
+    run: reboot/hook
+    hook: before_host
+    hook_step: reboot_hosts
+    hosts: order.reboot_hosts.hosts
+    needs: run.has_before_host_hook
   - {name: Check that etcd and the API can do without the host, run: reboot/check, hosts: order.reboot_hosts.hosts}
   - {name: Drain the node, run: workers/drain_node, hosts: order.drain_nodes, unless: run.has_drain_hook}
   - {name: Drain the node between its hooks, run: workers/drain, hosts: order.drain_nodes, needs: run.has_drain_hook}
@@ -185,12 +201,22 @@ reboot_host:
   - {name: Check that etcd and the API can still do without the host, run: reboot/check, hosts: order.reboot_hosts.hosts}
   - {name: Reboot the host, run: reboot/reboot, hosts: order.reboot_hosts.hosts}
   - {name: Uncordon the node, run: workers/uncordon, hosts: cluster.nodes}
-  - {name: Run the hook after_host, run: reboot/after_host, hosts: order.reboot_hosts.hosts, needs: run.has_after_host_hook}
+  - name: Run the hook after_host
+    run: reboot/hook
+    hook: after_host
+    hook_step: reboot_hosts
+    hosts: order.reboot_hosts.hosts
+    needs: run.has_after_host_hook
   - {name: Record that the host is finished, run: reboot/finish, hosts: order.reboot_hosts.hosts}
 
 resume_reboot:
   - {name: Wait for the host of an interrupted run, run: reboot/resume, hosts: changes.resume_reboot}
-  - {name: Run the hook after_host, run: reboot/after_host, hosts: changes.resume_reboot, needs: run.has_after_host_hook}
+  - name: Run the hook after_host
+    run: reboot/hook
+    hook: after_host
+    hook_step: reboot_hosts
+    hosts: changes.resume_reboot
+    needs: run.has_after_host_hook
   - {name: Record that the host is finished, run: reboot/finish, hosts: changes.resume_reboot}
 
 pools:

@@ -73,6 +73,8 @@ def _build_loop_item(turn: _steps.Turn, *, is_for_all: bool) -> dict[str, Any]:
         "name": turn.step.name,
         "title": turn.title,
         "instance": turn.step.instance,
+        "hook": turn.step.hook,
+        "hook_step": turn.step.hook_step,
         "queue": list(turn.queue),
         "includes": step_tasks if is_for_all else HOST_FILTER_TASKS,
         "field": turn.step.field,

@@ -50,7 +50,9 @@ class Step:
     needs: str = ""
     unless: str = ""
     instance: str = "objects"
-    with_hooks: str = ""
+    hook: str = ""
+    hook_step: str = ""
+    has_hooks: bool = False
     preview: str = ""
     compares: bool | str = False
     part: str = ""
@@ -172,14 +174,12 @@ def plan_turns(stage: str, plan: Plan, *, changed: Collection[tuple[str, str]] =
 
 
 def _plan_table_stage(stage: str, plan: Plan) -> Iterator[Turn]:
-    has_hooks = plan["run"]["has_before_host_hook"] or plan["run"]["has_after_host_hook"]
+    are_hooks_set = plan["run"]["has_before_host_hook"] or plan["run"]["has_after_host_hook"]
     for step in load_table()[stage]:
         hosts = select_hosts(step, plan)
         if not step.each:
             yield Turn(step, hosts)
-        elif step.with_hooks and has_hooks:
-            yield from _queue_turns(dataclasses.replace(step, run=step.with_hooks), hosts)
-        elif step.preview and plan["run"]["is_check"]:
+        elif step.preview and plan["run"]["is_check"] and not (step.has_hooks and are_hooks_set):
             yield Turn(dataclasses.replace(step, run=step.preview), hosts, queue=hosts)
         else:
             yield from _queue_turns(step, hosts)

@@ -66,7 +66,7 @@ def test_hosts_of_a_restart_take_turns():
         pytest.param({"is_check": True}, [("preview_api_server", ["m3", "m2"])], id="check mode"),
         pytest.param(
             {"is_check": True, "has_after_host_hook": True},
-            [("roll_api_server_with_hooks", ["m3"]), ("roll_api_server_with_hooks", ["m2"])],
+            [("roll_api_server", ["m3"]), ("roll_api_server", ["m2"])],
             id="hooks keep their order in check mode",
         ),
     ],

@@ -1,8 +1,0 @@
----
-- name: Run the hook before_host
-  ansible.builtin.import_role:
-    name: quorate.kubernetes.cluster
-    tasks_from: run_hook
-  vars:
-    __cluster_hook: before_host
-    hook_step: reboot_hosts
