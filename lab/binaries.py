@@ -23,6 +23,8 @@ from .programs import (
     COREDNS,
     GO_PACKAGES,
     IMAGES,
+    Download,
+    Item,
     Recipe,
     coredns_main,
     files,
@@ -41,9 +43,6 @@ COMPILERS = {
     "arm64": ("aarch64-linux-gnu-gcc", ("gcc-aarch64-linux-gnu", "libc6-dev-arm64-cross")),
 }
 
-Item = tuple[str, str, str]  # package, version, architecture
-Download = Callable[[Path], list[Path]]  # downloads the programs of a package into a folder
-
 
 def official_downloads(missing: Sequence[Item]) -> Mapping[Item, Download]:
     """How to download the missing packages that have official releases, if these can be reached."""
@@ -54,7 +53,7 @@ def official_downloads(missing: Sequence[Item]) -> Mapping[Item, Download]:
             "official releases: not used, because this Python has no Ansible: building from Go modules, about 15 minutes"
         )
         return {}
-    from .releases import downloads  # only now, because it needs Ansible
+    from .official import downloads  # only now, because it needs Ansible
 
     return downloads(missing)
 
@@ -157,7 +156,7 @@ class Builder:
     def _fetch_traefik(self, version: str, folder: Path, *, architecture: str) -> Path:
         """Module proxies lack a module that its build needs."""
         if not shutil.which("micromamba"):
-            from .releases import download_traefik  # only now, because it needs Ansible
+            from .official import download_traefik  # only now, because it needs Ansible
 
             return download_traefik(version, folder, architecture=architecture)
         command = [

@@ -5,9 +5,7 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
-from pathlib import Path
 
 from . import image
 from .paths import Cache
@@ -32,8 +30,4 @@ def ensure(*, cache: Cache, architecture: str) -> str:
     # ds-identify reads datasource_list only from a line of its own.
     settings = "".join(f"{name}: {json.dumps(value)}\n" for name, value in SETTINGS.items())
     files = {**image.files(image.ensure_key(cache)), "etc/cloud/cloud.cfg.d/99_lab.cfg": (0o644, settings)}
-    recipe = repr((PACKAGES, sorted(files.items()), image.hooks(Path("tree")), architecture))
-    name = f"{REPOSITORY}:{hashlib.sha256(recipe.encode()).hexdigest()[:16]}"
-    return image.ensure_image(
-        name, cache=cache, build=lambda folder: image.build(folder, name=name, content=files, installed=PACKAGES)
-    )
+    return image.ensure_variant(REPOSITORY, cache=cache, architecture=architecture, content=files, installed=PACKAGES)

@@ -128,10 +128,14 @@ def packages(suite: str) -> tuple[str, ...]:
 
 
 def tag(*, public_key: str, architecture: str, suite: str = SUITE) -> str:
-    """Name of the image. Its tag is a digest of everything that the image is built from."""
-    recipe = repr((suite, packages(suite), sorted(files(public_key).items()), hooks(Path("tree")), architecture))
-    repository = REPOSITORY if suite == SUITE else f"{REPOSITORY}-{suite}"
-    return f"{repository}:{hashlib.sha256(recipe.encode()).hexdigest()[:16]}"
+    """Name of the image of a suite."""
+    recipe = (suite, packages(suite), sorted(files(public_key).items()), hooks(Path("tree")), architecture)
+    return compute_name(REPOSITORY if suite == SUITE else f"{REPOSITORY}-{suite}", recipe)
+
+
+def compute_name(repository: str, recipe: tuple[object, ...]) -> str:
+    """Name an image by a digest of everything that it is built from."""
+    return f"{repository}:{hashlib.sha256(repr(recipe).encode()).hexdigest()[:16]}"
 
 
 def ensure_key(cache: Cache) -> str:
@@ -156,6 +160,28 @@ def ensure(*, cache: Cache, architecture: str, suite: str = SUITE) -> str:
         cache=cache,
         build=lambda folder: build(folder, name=name, content=content, installed=installed, suite=suite),
     )
+
+
+def ensure_variant(
+    repository: str,
+    *,
+    cache: Cache,
+    architecture: str,
+    content: Files,
+    installed: Sequence[str],
+    prepare: Callable[[Path], Sequence[str]] = lambda _folder: (),
+) -> str:
+    """Create an image with other files and packages unless it exists. Return its name.
+
+    Args:
+        prepare: fills the folder of the build, and returns the hooks that run last.
+    """
+    name = compute_name(repository, (installed, sorted(content.items()), hooks(Path("tree")), architecture))
+
+    def build_variant(folder: Path) -> None:
+        build(folder, name=name, content=content, installed=installed, last_hooks=prepare(folder))
+
+    return ensure_image(name, cache=cache, build=build_variant)
 
 
 def ensure_image(name: str, *, cache: Cache, build: Callable[[Path], None]) -> str:

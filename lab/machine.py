@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -213,12 +212,11 @@ def qemu_hooks(folder: Path) -> list[str]:
 
 
 def tag(*, public_key: str, kind: str = MACHINE) -> str:
-    """Name of the image. Its tag is a digest of everything that the image is built from."""
+    """Name of the image of a kind of machines."""
     here, model = Path("folder"), MODELS[kind]
     parts = (model.suite, model.packages, FIRST_HOOKS, sorted(files(public_key).items()), hooks(here, model))
-    recipe = repr((*parts, model.processor.qemu_packages, qemu_hooks(here)))
-    repository = REPOSITORY if kind == MACHINE else f"{REPOSITORY}-{kind}"
-    return f"{repository}:{hashlib.sha256(recipe.encode()).hexdigest()[:16]}"
+    recipe = (*parts, model.processor.qemu_packages, qemu_hooks(here))
+    return image.compute_name(REPOSITORY if kind == MACHINE else f"{REPOSITORY}-{kind}", recipe)
 
 
 def ensure(*, cache: Cache, architecture: str, kind: str = MACHINE) -> str:

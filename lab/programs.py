@@ -9,6 +9,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
+from pathlib import Path
 
 # The lab also runs without Ansible, so it cannot import this from ansible_collections.
 from plugins.module_utils import _component_table
@@ -16,6 +17,9 @@ from plugins.module_utils import _component_table
 from .archive import ROOT, USUAL_PATH, Image
 from .process import LabError
 from .versions import IMAGES_FROM_KUBERNETES, PACKAGES, VELERO_PLUGIN, minor
+
+Item = tuple[str, str, str]  # package, version, architecture
+Download = Callable[[Path], list[Path]]  # downloads the programs of a package into a folder
 
 GO = "1.26.0"
 # For modules that need a later minor version of Go than the machine has. The go command downloads it from the module proxy.

@@ -9,7 +9,6 @@ The programs that a node needs are moved from the image into signed RPMs, which 
 from __future__ import annotations
 
 import dataclasses
-import hashlib
 import shutil
 from pathlib import Path
 
@@ -191,13 +190,12 @@ def _install_python(prefix: Path, *, cache: Cache) -> None:
 
 def ensure(*, cache: Cache, architecture: str) -> str:
     """Create the image unless it exists. Return its name."""
-    content = files(image.ensure_key(cache))
-    recipe = repr((PACKAGES, sorted(content.items()), image.hooks(Path("tree")), architecture))
-    name = f"{REPOSITORY}:{hashlib.sha256(recipe.encode()).hexdigest()[:16]}"
 
-    def build(folder: Path) -> None:
+    def prepare(folder: Path) -> list[str]:
         _install_python(folder / "python", cache=cache)
-        last_hooks = [f'cp -a "{folder}/python" "$1{PYTHON_PREFIX}"', f'chroot "$1" sh {WORK}/convert.sh']
-        image.build(folder, name=name, content=content, installed=PACKAGES, last_hooks=last_hooks)
+        return [f'cp -a "{folder}/python" "$1{PYTHON_PREFIX}"', f'chroot "$1" sh {WORK}/convert.sh']
 
-    return image.ensure_image(name, cache=cache, build=build)
+    content = files(image.ensure_key(cache))
+    return image.ensure_variant(
+        REPOSITORY, cache=cache, architecture=architecture, content=content, installed=PACKAGES, prepare=prepare
+    )

@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from . import golang
-from .binaries import Download, Item
 from .paths import Cache
 from .process import LabError, run, run_long
+from .programs import Download, Item
 from .versions import DEFAULT
 
 

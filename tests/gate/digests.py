@@ -22,9 +22,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts impo
     _signatures,
     _upstream,
 )
-from lab import releases
+from lab import official
 
-LIST = releases.DIGESTS
+LIST = official.DIGESTS
 KEYS = LIST.parents[2] / "pin/files"
 KUBERNETES = re.compile(r"https://dl\.k8s\.io/(?P<name>v(?P<minor>\d+\.\d+)\.[^/]+/bin/.+)")
 # kOps publishes the checksums of each release of Kubernetes.
@@ -49,12 +49,12 @@ def default_versions() -> Iterator[tuple[str, str]]:
 
 def official_releases(versions: Sequence[tuple[str, str]]) -> list[_pin_plan.PackageRelease]:
     """These versions of packages, for all architectures."""
-    if unknown := [package for package, _any in versions if package not in releases.CATALOGUE]:
-        raise DigestError(f"{unknown[0]} is no package. Choose one of {', '.join(releases.CATALOGUE)}.")
+    if unknown := [package for package, _any in versions if package not in official.CATALOGUE]:
+        raise DigestError(f"{unknown[0]} is no package. Choose one of {', '.join(official.CATALOGUE)}.")
     # The digests of images are in _version.py.
-    files = [pair for pair in versions if not releases.CATALOGUE[pair[0]].get("image")]
+    files = [pair for pair in versions if not official.CATALOGUE[pair[0]].get("image")]
     return [
-        _pin_plan.build_release(*pair, catalogue=releases.CATALOGUE, architectures=_plan.ARCHITECTURES)
+        _pin_plan.build_release(*pair, catalogue=official.CATALOGUE, architectures=_plan.ARCHITECTURES)
         for pair in files
     ]
 
@@ -82,8 +82,8 @@ def compare_images(versions: Sequence[tuple[str, str]], upstream: _upstream.Upst
     """Compare the digests of images with their registries. Raise one error with those that _version.py lacks."""
     lacking = []
     for package, version in versions:
-        if _pin_plan.is_known_image(package, releases.CATALOGUE):
-            release = _pin_plan.build_release(package, version, catalogue=releases.CATALOGUE, architectures=())
+        if _pin_plan.is_known_image(package, official.CATALOGUE):
+            release = _pin_plan.build_release(package, version, catalogue=official.CATALOGUE, architectures=())
             signature = release.decide_signature(_pin_plan.AVAILABLE, _signatures.find_installed_tools())
             (digest,) = upstream.examine(release, verify=signature == _pin_plan.VERIFIED).files.values()
             if version not in _version.IMAGES[package].digests:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _web
-from lab import golang, paths, platform, releases
+from lab import golang, official, paths, platform
 from lab.binaries import Builder
 from lab.process import LabError
 from lab.versions import LOCKS
@@ -36,7 +36,7 @@ def add_checksums(versions: Mapping[str, str], *, build: bool) -> list[str]:
     """Add the checksums of the official files. Returns what is left to do."""
     names = [f"{package}={version}" for package, version in versions.items()]
     first = next(digests.official_files([("kubernetes", versions["kubernetes"])]))
-    if build or not _web.is_available(first.url, timeout=releases.TIMEOUT):
+    if build or not _web.is_available(first.url, timeout=official.TIMEOUT):
         print(f"  none added, because {'of --build' if build else f'{first.url} cannot be read'}")
         return [f'with Internet access, run: make digests ARGS="{" ".join(names)}"']
     if error := digests.main(names):

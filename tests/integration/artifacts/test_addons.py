@@ -12,7 +12,7 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
-from lab import releases
+from lab import official
 from lab.process import LabError
 from tests.cluster import registry
 from tests.cluster.upstream import GITHUB, Tunnel, Upstream, archive, sha256
@@ -193,6 +193,6 @@ def test_lab_takes_the_official_traefik(servers, tmp_path):
     servers.files[f"{release}_checksums.txt"] = f"{sha256(content)}  traefik_v3.7.1_linux_amd64.tar.gz\n".encode()
     servers.files[f"{release}_linux_amd64.tar.gz"] = archive({"traefik": b"other"})
     with pytest.raises(LabError, match=r"(?s)expects SHA-256.*install micromamba"):
-        releases.download_traefik("3.7.1", tmp_path, architecture="amd64")
+        official.download_traefik("3.7.1", tmp_path, architecture="amd64")
     servers.files[f"{release}_linux_amd64.tar.gz"] = content
-    assert releases.download_traefik("3.7.1", tmp_path, architecture="amd64").read_bytes() == b"program"
+    assert official.download_traefik("3.7.1", tmp_path, architecture="amd64").read_bytes() == b"program"

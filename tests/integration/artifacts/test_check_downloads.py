@@ -18,7 +18,7 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
-from lab import releases
+from lab import official
 from tests import web_server
 from tests.cluster import registry
 from tests.cluster.upstream import GITHUB_API, GITHUB_FILES, KUBERNETES, Tunnel, Upstream, archive, sha256
@@ -109,7 +109,7 @@ class Servers(Upstream):
         for versions in RELEASES:
             for architecture in _plan.ARCHITECTURES:
                 target = _plan.ArtifactTarget(None, versions, architecture, "/", images=False, control_node=True)
-                for artifact in _plan.expand_catalogue(releases.CATALOGUE, target):
+                for artifact in _plan.expand_catalogue(official.CATALOGUE, target):
                     if not _download.is_image(artifact.url):
                         self.downloads[artifact.url].add(artifact)
         for url, artifacts in self.downloads.items():
@@ -231,9 +231,9 @@ def test_all_faults_of_files_are_listed_at_the_end(servers):
 
     other_layout = servers.find_url("docker", "arm64")
     servers.put(other_layout, archive({"elsewhere/dockerd": b"dockerd"}))
-    official = _pins.parse_official(digests.LIST.read_text())
-    official.update({key: digest for key, digest in servers.digests.items() if key.startswith("docker/")})
-    digests.LIST.write_text(_pins.format_lock(official))
+    listed = _pins.parse_official(digests.LIST.read_text())
+    listed.update({key: digest for key, digest in servers.digests.items() if key.startswith("docker/")})
+    digests.LIST.write_text(_pins.format_lock(listed))
 
     without_assets = servers.find_url("flannel", "amd64")
     del servers.redirects[without_assets.removeprefix("https://")]

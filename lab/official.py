@@ -17,8 +17,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins, _run_memory, _sources, _web
 
-from .binaries import Download, Item
 from .process import LabError, print_status
+from .programs import Download, Item
 
 DIGESTS = Path(__file__).resolve().parents[1] / "roles/artifacts/files/digests.txt"
 # Seconds. A busy machine must not be taken for an unreachable server, because building takes much longer.

@@ -19,10 +19,11 @@ from typing import Any
 
 import pytest
 
-from lab import programs, releases
-from lab.binaries import Builder, Item
+from lab import official, programs
+from lab.binaries import Builder
 from lab.paths import Cache
 from lab.process import LabError
+from lab.programs import Item
 from lab.versions import ETCD, NEWEST, PREVIOUS, packages_to_build
 
 # The fake Go cannot resolve modules, so these have to be versions that lab/go pins.
@@ -69,7 +70,7 @@ class Web:
         self.folder = folder
         self.cache = Cache(folder / "cache")
         text = (
-            json.dumps(releases.CATALOGUE).replace("https://dl.k8s.io", address).replace("https://github.com", address)
+            json.dumps(official.CATALOGUE).replace("https://dl.k8s.io", address).replace("https://github.com", address)
         )
         self.catalogue: dict[str, Any] = json.loads(text)
         self.digests = folder / "digests.txt"
@@ -83,7 +84,7 @@ class Web:
         self.digests.write_text("".join(lines))
 
     def ensure(self, packages: Sequence[tuple[str, str]] = PACKAGES) -> None:
-        find = functools.partial(releases.downloads, catalogue=self.catalogue, digests=self.digests)
+        find = functools.partial(official.downloads, catalogue=self.catalogue, digests=self.digests)
         Builder(self.cache, find_downloads=find).ensure(packages, architectures=["amd64"])
 
     def program(self, package: str, version: str, name: str) -> str:
@@ -100,7 +101,7 @@ def _environment(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     go.chmod(0o755)
     monkeypatch.setenv("PATH", f"{go.parent}:/usr/bin:/bin")
     monkeypatch.setenv("no_proxy", "*")
-    monkeypatch.setattr(releases, "TIMEOUT", 60)
+    monkeypatch.setattr(official, "TIMEOUT", 60)
 
 
 class Handler(http.server.SimpleHTTPRequestHandler):
@@ -149,7 +150,7 @@ def test_programs_are_built_if_a_server_cannot_be_reached(
     web: Web, problem: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     if problem == "no answer":
-        monkeypatch.setattr(releases, "TIMEOUT", 0.3)
+        monkeypatch.setattr(official, "TIMEOUT", 0.3)
     with socket.create_server(("127.0.0.1", 0)) as silent:
         if problem == "missing file":
             (web.folder / "web").rename(web.folder / "moved")
@@ -186,7 +187,7 @@ def test_file_with_a_wrong_digest_is_an_error(web: Web) -> None:
 
 def test_downloads_have_the_files_that_the_lab_builds() -> None:
     for package, version in packages_to_build({"etcd": sorted(set(ETCD.values()))}):
-        if entry := releases.CATALOGUE.get(package):
+        if entry := official.CATALOGUE.get(package):
             names = ("coredns",) if package == "coredns" else programs.files(package, version)
             assert set(entry["files"]) == set(names)
 
@@ -194,12 +195,12 @@ def test_downloads_have_the_files_that_the_lab_builds() -> None:
 @pytest.mark.parametrize("architecture", ["amd64", "arm64"])
 def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """Kubernetes takes most of the time to build. The upgrade tests also need the version before, with its etcd."""
-    monkeypatch.setattr(releases, "_unreachable_servers", lambda _artifacts: set())
+    monkeypatch.setattr(official, "_unreachable_servers", lambda _artifacts: set())
     wanted: list[Item] = [
         (*item, architecture)
         for item in packages_to_build({"kubernetes": [NEWEST["kubernetes"], PREVIOUS["kubernetes"]]})
     ]
-    built = {package for package, _version, _architecture in set(wanted) - releases.downloads(wanted).keys()}
+    built = {package for package, _version, _architecture in set(wanted) - official.downloads(wanted).keys()}
     images = {"busybox", "local_path_provisioner", "metallb_controller", "metallb_speaker", "traefik"}
     assert built == {
         *images,
