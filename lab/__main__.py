@@ -105,11 +105,11 @@ def run_builder(options: argparse.Namespace, cache: paths.Cache) -> None:
 
 
 def run_kubeadm(path: Path, cache: paths.Cache, *, upgrade: bool) -> None:
-    from .kubeadm import cluster, release  # only now, because they need PyYAML
+    from .kubeadm import cluster, software  # only now, because they need PyYAML
 
     target = cluster.of_inventory(path, cache)
     version = (NEWEST if upgrade else PREVIOUS)["kubernetes"]
-    (target.upgrade if upgrade else target.build)(release.ensure(cache, version))
+    (target.upgrade if upgrade else target.build)(software.ensure(cache, version))
     kubeconfig = (path if path.is_dir() else path.parent) / "kubeadm.kubeconfig"
     target.write_kubeconfig(kubeconfig)
     print_status(f"Kubernetes {version} is ready; its kubeconfig is {kubeconfig}")

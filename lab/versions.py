@@ -22,22 +22,23 @@ OVERRIDES: Mapping[str, str] = {"busybox": "1.35.0", "flannel_cni": "0.9.1", "tr
 # Hosts of the lab run containerd. They do without crictl, which is optional and slow to build.
 LEFT_OUT = ("cri_dockerd", "cri_tools", "crio", "docker")
 
-RELEASES = {
+DEFAULT_VERSIONS = {
     minor_version: {
         name: version for name, version in _component_table.versions(minor_version).items() if name not in LEFT_OUT
     }
     for minor_version in _component_table.KUBERNETES
 }
-OLDEST = RELEASES[_component_table.KUBERNETES[0]]
-NEWEST = RELEASES[_component_table.KUBERNETES[-1]]
+OLDEST = DEFAULT_VERSIONS[_component_table.KUBERNETES[0]]
+NEWEST = DEFAULT_VERSIONS[_component_table.KUBERNETES[-1]]
 # The upgrade scenarios start from it. Some other scenarios use it, too.
-PREVIOUS = RELEASES[_component_table.KUBERNETES[-2]]
-# It is not supported. Clusters that try it get the other packages of the newest release.
+PREVIOUS = DEFAULT_VERSIONS[_component_table.KUBERNETES[-2]]
+# It is not supported. Clusters that try it get the other packages of the newest supported one.
 NEXT_MINOR = f"1.{int(_component_table.KUBERNETES[-1].split('.')[1]) + 1}"
 
 # Packages whose version depends on the minor version of Kubernetes: package -> minor version of Kubernetes -> version.
 PER_MINOR_VERSION: Mapping[str, Mapping[str, str]] = {
-    name: {release: packages[name] for release, packages in RELEASES.items()} for name in ("etcd", "coredns")
+    name: {minor_version: packages[name] for minor_version, packages in DEFAULT_VERSIONS.items()}
+    for name in ("etcd", "coredns")
 }
 ETCD, COREDNS = PER_MINOR_VERSION["etcd"], PER_MINOR_VERSION["coredns"]
 
@@ -83,7 +84,7 @@ def next_kubernetes() -> str:
 
 def whole_range() -> list[str]:
     """The versions of Kubernetes that the scenario versions runs."""
-    return [*(release["kubernetes"] for release in RELEASES.values()), *filter(None, [next_kubernetes()])]
+    return [*(packages["kubernetes"] for packages in DEFAULT_VERSIONS.values()), *filter(None, [next_kubernetes()])]
 
 
 def packages_to_build(requested: Mapping[str, Sequence[str]]) -> list[tuple[str, str]]:

@@ -20,7 +20,7 @@ from ..inventory import Host
 from ..paths import Cache
 from ..process import LabError, last_lines, print_status
 from . import settings
-from .release import Release
+from .software import Software
 
 ADMIN = "/etc/kubernetes/admin.conf"
 # Seconds for one command, and for a wait of kubectl.
@@ -52,7 +52,7 @@ class Cluster:
         self._cache = cache
         self._first = hosts.masters[0]
 
-    def build(self, release: Release) -> None:
+    def build(self, software: Software) -> None:
         """Build the cluster on empty hosts, and wait until its nodes and DNS are ready."""
         if used := [
             host.name for host in self.hosts.nodes if self._run(host, "find /etc -maxdepth 1 -name kubernetes")
@@ -61,16 +61,16 @@ class Cluster:
                 f"cannot run kubeadm on {', '.join(used)}: /etc/kubernetes exists; replace the hosts with 'make hosts'"
             )
         self._start_balancer()
-        self._prepare(self._first, release)
+        self._prepare(self._first, software)
         printed: list[str] = []
 
         # The other hosts get their files while kubeadm waits for the first control plane.
         def begin(host: Host) -> None:
             if host == self._first:
-                printed.append(self._kubeadm(host, "init --upload-certs", settings.init(self.hosts, release.versions)))
-                self._kubectl("create", "--validate=false", "--filename=-", stdin=settings.flannel(release.versions))
+                printed.append(self._kubeadm(host, "init --upload-certs", settings.init(self.hosts, software.versions)))
+                self._kubectl("create", "--validate=false", "--filename=-", stdin=settings.flannel(software.versions))
             else:
-                self._prepare(host, release)
+                self._prepare(host, software)
 
         def join(hosts: Sequence[Host]) -> None:
             for host in hosts:
@@ -81,32 +81,32 @@ class Cluster:
         podman.parallel(join, [self.hosts.masters[1:], *((host,) for host in self.hosts.workers)])
         self._wait_until_ready()
 
-    def upgrade(self, release: Release) -> None:
+    def upgrade(self, software: Software) -> None:
         """Upgrade Kubernetes, etcd and CoreDNS: one node at a time, masters first, each with a drain."""
 
         def deliver(host: Host) -> None:
-            self._install(host, [release.packages["kubeadm"]])
-            self._import_images(host, release)
+            self._install(host, [software.packages["kubeadm"]])
+            self._import_images(host, software)
 
         podman.parallel(deliver, self.hosts.nodes)
         stored = ("--namespace=kube-system", "configmap/kubeadm-config")
         config = yaml.safe_load(self._kubectl("get", *stored, "--output=jsonpath={.data.ClusterConfiguration}"))
-        patch = {"data": {"ClusterConfiguration": yaml.safe_dump(settings.with_image_tags(config, release.versions))}}
+        patch = {"data": {"ClusterConfiguration": yaml.safe_dump(settings.with_image_tags(config, software.versions))}}
         self._kubectl("patch", *stored, f"--patch={json.dumps(patch)}")
-        upgraded = f"--for=jsonpath={{.status.nodeInfo.kubeletVersion}}=v{release.versions['kubernetes']}"
+        upgraded = f"--for=jsonpath={{.status.nodeInfo.kubeletVersion}}=v{software.versions['kubernetes']}"
         for host in self.hosts.nodes:
             self._kubeadm(
                 host,
                 "upgrade apply --yes" if host == self._first else "upgrade node",
-                settings.upgrade(release.versions),
+                settings.upgrade(software.versions),
             )
             self._kubectl("drain", host.name, "--ignore-daemonsets", WAIT)
-            self._install(host, [release.packages["kubelet"], release.packages["kubectl"]])
+            self._install(host, [software.packages["kubelet"], software.packages["kubectl"]])
             self._run(host, "systemctl restart kubelet")
             for condition in (upgraded, "--for=condition=Ready"):
                 self._kubectl("wait", f"node/{host.name}", condition, WAIT)
             self._kubectl("uncordon", host.name)
-        coredns = settings.image_names(release.versions)["coredns"]
+        coredns = settings.image_names(software.versions)["coredns"]
         self._kubectl("set", "image", "--namespace=kube-system", "deployment/coredns", f"coredns={coredns}")
         self._wait_until_ready()
 
@@ -118,15 +118,15 @@ class Cluster:
         command = "cat >/etc/haproxy/haproxy.cfg; systemctl unmask haproxy; systemctl restart haproxy"
         self._run(self.hosts.balancer, command, stdin=settings.haproxy(self.hosts))
 
-    def _prepare(self, host: Host, release: Release) -> None:
+    def _prepare(self, host: Host, software: Software) -> None:
         self._run(host, "cat >/etc/sysctl.d/k8s.conf; sysctl --load=/etc/sysctl.d/k8s.conf", stdin=settings.SYSCTLS)
-        self._install(host, release.packages.values())
+        self._install(host, software.packages.values())
         self._run(host, f"mkdir -p {settings.PATCHES} /etc/containerd/conf.d")
         self._run(host, f"cat >{settings.PATCHES}/etcd+json.json", stdin=settings.etcd_patch(host))
         self._run(host, "cat >/etc/containerd/conf.d/99-vendor.toml", stdin=settings.CONTAINERD_DROP_IN)
-        config = settings.containerd(self._run(host, "containerd config default"), release.versions)
+        config = settings.containerd(self._run(host, "containerd config default"), software.versions)
         self._run(host, "cat >/etc/containerd/config.toml; systemctl restart containerd", stdin=config)
-        self._import_images(host, release)
+        self._import_images(host, software)
         print_status(f"{host.name}: has its packages and images")
 
     def _install(self, host: Host, packages: Iterable[Path]) -> None:
@@ -137,14 +137,14 @@ class Cluster:
             "dpkg --install --force-hold /tmp/packages/*; rm -r /tmp/packages; apt-mark hold kubelet kubeadm kubectl",
         )
 
-    def _import_images(self, host: Host, release: Release) -> None:
+    def _import_images(self, host: Host, software: Software) -> None:
         present, names = (
             self._run(host, "ctr --namespace=k8s.io images list --quiet").split(),
-            settings.image_names(release.versions),
+            settings.image_names(software.versions),
         )
         for name, archive in {
-            **release.node_images,
-            **(release.master_images if host in self.hosts.masters else {}),
+            **software.node_images,
+            **(software.master_images if host in self.hosts.masters else {}),
         }.items():
             if names[name] not in present:
                 self._run(host, "ctr --namespace=k8s.io images import --local -", stdin=archive)

@@ -86,7 +86,7 @@ class ActionModule(_base.LocalAction):
             if lines:
                 return {"failed": True, "diff": [], "msg": "\n".join(lines)}
         with _helm.open_helm(arguments["helm"] or "helm", directory=directory) as helm:
-            release = _Release(self, {**arguments, "relative_to": directory}, task_vars, helm)
+            release = _HelmRelease(self, {**arguments, "relative_to": directory}, task_vars, helm)
             try:
                 if is_absent:
                     release.ensure_absent()
@@ -101,7 +101,7 @@ class ActionModule(_base.LocalAction):
         return {**release.result, "failed": True, "msg": f"Release {release.chart.title}: {failure}"}
 
 
-class _Release:
+class _HelmRelease:
     """Brings one Helm release into the state of the task. C(result) has what has changed so far."""
 
     def __init__(

@@ -71,7 +71,7 @@ def parse(text: str) -> Version:
 
 
 @dataclasses.dataclass(frozen=True)
-class Release:
+class DefaultVersions:
     """Default versions of all packages for one minor version of Kubernetes."""
 
     packages: Mapping[str, str]
@@ -85,10 +85,10 @@ class Release:
         return self.packages["etcd"]
 
 
-RELEASES: Mapping[str, Release] = {
-    minor: Release(_component_table.versions(minor)) for minor in _component_table.KUBERNETES
+DEFAULT_VERSIONS: Mapping[str, DefaultVersions] = {
+    minor: DefaultVersions(_component_table.versions(minor)) for minor in _component_table.KUBERNETES
 }
-NEWEST = RELEASES[_component_table.KUBERNETES[-1]]
+NEWEST = DEFAULT_VERSIONS[_component_table.KUBERNETES[-1]]
 PACKAGES = tuple(NEWEST.packages)
 
 
@@ -214,7 +214,7 @@ def find_unsupported(versions: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def get_release(kubernetes: Version) -> Release:
+def get_default_versions(kubernetes: Version) -> DefaultVersions:
     """Return the default versions for a version of Kubernetes.
 
     The next minor version gets those of the newest supported one.
@@ -222,16 +222,16 @@ def get_release(kubernetes: Version) -> Release:
     if kubernetes.minor_version == NEXT_MINOR["kubernetes"]:
         return NEWEST
     try:
-        return RELEASES[kubernetes.minor_version]
+        return DEFAULT_VERSIONS[kubernetes.minor_version]
     except KeyError:
         raise VersionError(
-            f"Kubernetes {kubernetes.minor_version} is not known; known are {', '.join(RELEASES)}"
+            f"Kubernetes {kubernetes.minor_version} is not known; known are {', '.join(DEFAULT_VERSIONS)}"
         ) from None
 
 
 def resolve_package_versions(kubernetes: Version, overrides: Mapping[str, str]) -> dict[str, str]:
     """Return the version of each package. Overrides of the user replace the defaults."""
-    return {**get_release(kubernetes).packages, **overrides, "kubernetes": str(kubernetes)}
+    return {**get_default_versions(kubernetes).packages, **overrides, "kubernetes": str(kubernetes)}
 
 
 def check_etcd_version(*, kubernetes: Version, etcd: Version) -> str:
@@ -285,8 +285,8 @@ def advise_etcd_upgrade(*, current: Version, target: Version) -> str:
 
 def check_kubernetes_upgrade(*, current: Version, target: Version) -> str:
     """Return why Kubernetes cannot be upgraded from one version to another; empty if it can."""
-    if target.minor_version not in (*RELEASES, NEXT_MINOR["kubernetes"]):
-        return f"Kubernetes {target.minor_version} is not known; known are {', '.join(RELEASES)}"
+    if target.minor_version not in (*DEFAULT_VERSIONS, NEXT_MINOR["kubernetes"]):
+        return f"Kubernetes {target.minor_version} is not known; known are {', '.join(DEFAULT_VERSIONS)}"
     step = target.minors_ahead_of(current)
     if step < 0:
         return (

@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from lab import paths
-from lab.kubeadm import cluster, release
+from lab.kubeadm import cluster, software
 from lab.versions import NEWEST, PREVIOUS
 from tests.cluster.api import connect
 from tests.cluster.lab_command import ROOT, run_lab_command
@@ -66,12 +66,12 @@ def measure(tool: str, act: Callable[[str], None], kubeconfig: Path) -> dict[str
 
 
 def with_kubeadm() -> dict[str, float]:
-    releases = {step: release.ensure(paths.cache(), versions["kubernetes"]) for step, versions in VERSIONS.items()}
+    built = {step: software.ensure(paths.cache(), versions["kubernetes"]) for step, versions in VERSIONS.items()}
     with empty_hosts("hosts.yml", "balancer.yml") as inventory:
         target, kubeconfig = cluster.of_inventory(inventory, paths.cache()), inventory / "admin.kubeconfig"
 
         def act(step: str) -> None:
-            (target.build if step == "build" else target.upgrade)(releases[step])
+            (target.build if step == "build" else target.upgrade)(built[step])
             target.write_kubeconfig(kubeconfig)
 
         return measure("kubeadm", act, kubeconfig)

@@ -44,7 +44,7 @@ class DigestError(Exception):
 
 def default_versions() -> Iterator[tuple[str, str]]:
     """Each package with each version that the collection installs by default."""
-    yield from sorted({pair for release in _version.RELEASES.values() for pair in release.packages.items()})
+    yield from sorted({pair for release in _version.DEFAULT_VERSIONS.values() for pair in release.packages.items()})
 
 
 def official_releases(versions: Sequence[tuple[str, str]]) -> list[_pin_plan.PackageRelease]:

@@ -62,7 +62,7 @@ def try_binaries(versions: Mapping[str, str], cache: paths.Cache) -> list[Findin
 def prepare(options: argparse.Namespace) -> str:
     """Returns an error message, or an empty string."""
     cache, kubernetes = paths.cache(), _version.parse(options.kubernetes)
-    ours = _version.get_release(kubernetes).packages
+    ours = _version.get_default_versions(kubernetes).packages
     print(f"[1/5] Read the dependencies of Kubernetes {kubernetes}")
     sources = golang.sources_of(cache, "k8s.io/kubernetes", str(kubernetes))
     upstream = table.of_upstream((sources / "build/dependencies.yaml").read_text(encoding="utf-8"))

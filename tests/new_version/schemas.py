@@ -35,7 +35,9 @@ CONFIGS = {
 
 def list_defaults() -> list[tuple[str, str]]:
     """Each package that has a schema, with each of its default versions."""
-    releases = [_version.get_release(_version.parse(f"{version}.0")) for version in _component_table.KUBERNETES]
+    releases = [
+        _version.get_default_versions(_version.parse(f"{version}.0")) for version in _component_table.KUBERNETES
+    ]
     return sorted({(package, release.packages[package]) for release in releases for package in PACKAGES})
 
 

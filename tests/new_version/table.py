@@ -26,7 +26,7 @@ def of_upstream(dependencies: str) -> dict[str, str]:
 
 def chosen(kubernetes: str, upstream: Mapping[str, str]) -> dict[str, str]:
     """The versions for a release. An upgrade to it must not take a package back, so our default stays if it is newer."""
-    ours = _version.get_release(_version.parse(kubernetes)).packages
+    ours = _version.get_default_versions(_version.parse(kubernetes)).packages
     return {
         "kubernetes": kubernetes,
         **{name: max(ours[name], upstream[name], key=_version.parse) for name in ("etcd", "coredns")},
@@ -36,7 +36,7 @@ def chosen(kubernetes: str, upstream: Mapping[str, str]) -> dict[str, str]:
 def edits(versions: Mapping[str, str]) -> list[str]:
     """What a maintainer has to edit, so that these versions are the defaults of their minor version."""
     kubernetes, etcd = _version.parse(versions["kubernetes"]), _version.parse(versions["etcd"])
-    minor, ours = kubernetes.minor_version, _version.get_release(kubernetes).packages
+    minor, ours = kubernetes.minor_version, _version.get_default_versions(kubernetes).packages
     is_new = minor not in _component_table.KUBERNETES
     found = [f'{TABLE}: add "{minor}" to KUBERNETES, and its date to END_OF_LIFE'] if is_new else []
     for package in _component_table.PACKAGES:

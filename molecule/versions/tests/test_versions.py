@@ -20,7 +20,7 @@ from tests.cluster.hosts import run_parallel, service_properties
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook, smoke_test_results
 from tests.cluster.secrets import TEST_SECRET
 
-LATER = list(versions.RELEASES.values())[1:]
+LATER = list(versions.DEFAULT_VERSIONS.values())[1:]
 NEXT = versions.next_kubernetes()
 ACCEPTED = f"kubernetes={versions.NEXT_MINOR}"
 TRIED = {"cluster_version": NEXT, "cluster_accept_unsupported": [ACCEPTED]}

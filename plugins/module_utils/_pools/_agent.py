@@ -100,14 +100,14 @@ class PoolAgent:
     def _follow_release(self, client: _client.Client, node: _model.Node) -> None:
         """Apply the first revision of a new machine, or one that a run has released. The agent then restarts."""
         applied = self._state.get("revision", "")
-        release = _model.get_label(node, _model.RELEASE)
+        target = _model.get_label(node, _model.RELEASE)
         released_at = int(_model.get_label(node, _model.RELEASED_AT) or 0)
-        is_new_release = release not in ("", applied) and released_at > self._state.get("released_at", 0)
+        is_new_release = target not in ("", applied) and released_at > self._state.get("released_at", 0)
         if applied and not is_new_release:
             return
         definition = self._fetch_definition(client)
         # A later revision needs its own release, because the run may have to drain the node for it.
-        if applied and definition["revision"] != release:
+        if applied and definition["revision"] != target:
             return
         try:
             self._apply_revision(client, definition, released_at=released_at)

@@ -13,16 +13,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 
 
-def build_release_patch(node: _model.Node, release: str, *, now: float) -> dict[str, Any]:
+def build_release_patch(node: _model.Node, target: str, *, now: float) -> dict[str, Any]:
     """Build the merge patch that lets the agent of a node apply a revision, or leave. It is empty if none is needed.
 
     It also removes the problem of an earlier attempt.
     """
-    current_release = _model.get_label(node, _model.RELEASE)
-    is_applied = _model.get_annotation(node, _model.REVISION) == release
-    if current_release == release or (is_applied and not current_release):
+    current_target = _model.get_label(node, _model.RELEASE)
+    is_applied = _model.get_annotation(node, _model.REVISION) == target
+    if current_target == target or (is_applied and not current_target):
         return {}
-    labels = {_model.RELEASE: release, _model.RELEASED_AT: str(int(now * 1000))}
+    labels = {_model.RELEASE: target, _model.RELEASED_AT: str(int(now * 1000))}
     return {"metadata": {"labels": labels, "annotations": {_model.PROBLEM: None}}}
 
 
@@ -48,12 +48,12 @@ def describe_outdated_pods(nodes: Mapping[str, _model.Node]) -> list[str]:
     ]
 
 
-def describe_pending(node: _model.Node, release: str) -> str:
+def describe_pending(node: _model.Node, target: str) -> str:
     """Return what a run still waits for after a release, or an empty string if the agent has finished."""
-    is_applied = _model.get_annotation(node, _model.REVISION) == release
-    if release == _model.LEAVE:
+    is_applied = _model.get_annotation(node, _model.REVISION) == target
+    if target == _model.LEAVE:
         return "" if is_applied else "its agent has not reset the machine"
     if not is_applied:
-        return f"its agent has not applied the revision {release}"
+        return f"its agent has not applied the revision {target}"
     state = _readiness.check_readiness({**node, "kind": "Node"})
     return "" if state.ready else f"not ready: {state.reason}"

@@ -86,7 +86,7 @@ def list_version_sets(topology: Topology, further: Sequence[str], *, pinned: Col
         further = [*further, trial_version]
     try:
         for version in sorted(map(_version.parse, further)):
-            _version.get_release(version)  # refuses an unsupported version
+            _version.get_default_versions(version)  # refuses an unsupported version
             target = {**named, "kubernetes": str(version)}
             version_sets.append(_versions.choose(named=target, recorded=version_sets[-1], renewed=_version.PACKAGES))
     except _version.VersionError as error:

@@ -73,7 +73,7 @@ def decide(value: str, recorded: Mapping[str, str]) -> Trial:
         return dataclasses.replace(trial, request=ROLLBACK, emulated=minor)
     if value:
         wanted = _version.parse(value)
-        _version.get_release(wanted)  # refuses an unknown minor version
+        _version.get_default_versions(wanted)  # refuses an unknown minor version
         return dataclasses.replace(trial, request=BEGIN, version=str(wanted), emulated=minor)
     if state == RUNNING:
         return dataclasses.replace(trial, version=version, emulated=minor)

@@ -27,7 +27,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Yield all errors in cluster_version and cluster_versions, and in the flags that depend on them."""
     text = inventory.get_setting("cluster_version")
     try:
-        _version.get_release(_version.parse(text))
+        _version.get_default_versions(_version.parse(text))
     except _version.VersionError as error:
         remedy = f"Choose a known version (the newest tested is {_version.NEWEST.kubernetes}), quoted"
         if _is_from_record(inventory, "kubernetes"):
@@ -46,7 +46,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     kubernetes = _version.parse(versions["kubernetes"])
     etcd = _version.parse(versions["etcd"])
     if reason := _version.check_etcd_version(kubernetes=kubernetes, etcd=etcd):
-        remedy = f"Leave etcd out, for {_version.get_release(kubernetes).etcd}, or choose another"
+        remedy = f"Leave etcd out, for {_version.get_default_versions(kubernetes).etcd}, or choose another"
         if _is_from_record(inventory, "etcd"):
             yield _make_record_problem(inventory, "etcd", reason)
         else:

@@ -160,7 +160,7 @@ def choose(*, named: Mapping[str, str], recorded: Mapping[str, str], renewed: Co
     kubernetes = named.get(KUBERNETES) or recorded.get(KUBERNETES) or _version.NEWEST.kubernetes
     defaults: Mapping[str, str] = {}
     with contextlib.suppress(_version.VersionError):  # the checks of the inventory report it
-        defaults = _version.get_release(_version.parse(kubernetes)).packages
+        defaults = _version.get_default_versions(_version.parse(kubernetes)).packages
     wanted_minor = parse_minor(kubernetes)
     recorded_minor = parse_minor(recorded.get(KUBERNETES, kubernetes))
     keepable = set(_version.PACKAGES)

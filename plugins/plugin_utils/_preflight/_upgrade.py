@@ -372,7 +372,7 @@ def find_warnings(
     messages = []
     target = _version.parse(kubernetes)
     etcd_target = _version.parse(etcd)
-    newest = _version.get_release(target).kubernetes
+    newest = _version.get_default_versions(target).kubernetes
     if target < _version.parse(newest):
         messages.append(f"Kubernetes {target} is older than {newest}, the default patch version of this collection.")
     members = {_version.parse(versions["etcd"]) for versions in running.values() if "etcd" in versions}

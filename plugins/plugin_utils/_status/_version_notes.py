@@ -54,11 +54,11 @@ def _note_trial(facts: ClusterFacts) -> Iterator[str]:
 
 def _note_end_of_life(running: Mapping[str, str], *, today: str) -> Iterator[str]:
     for package, version in running.items():
-        release = ".".join(str(number) for number in parse_minor(version))
-        end_date = _component_table.END_OF_LIFE.get(package, {}).get(release)
+        minor = ".".join(str(number) for number in parse_minor(version))
+        end_date = _component_table.END_OF_LIFE.get(package, {}).get(minor)
         if end_date and end_date < today:
             yield (
-                f"{package} {release} has reached its end of life on {end_date}, and gets no more fixes. "
+                f"{package} {minor} has reached its end of life on {end_date}, and gets no more fixes. "
                 "Upgrade to the next minor version"
             )
 
@@ -76,8 +76,8 @@ def _note_upgrades(facts: ClusterFacts, running: Mapping[str, str]) -> Iterator[
 def _note_newer_patches(facts: ClusterFacts, running: Mapping[str, str]) -> Iterator[str]:
     """Name the patch releases that the collection or the checksum file knows, but that upgrade would not install."""
     known = set(facts.pinned)
-    for release in _version.RELEASES.values():
-        known.update(release.packages.items())
+    for defaults in _version.DEFAULT_VERSIONS.values():
+        known.update(defaults.packages.items())
     patches = []
     for package, version in running.items():
         candidates = [candidate for name, candidate in known if name == package and is_valid(name, candidate)]

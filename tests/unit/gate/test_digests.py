@@ -107,7 +107,7 @@ def test_update_keeps_comments_and_order() -> None:
 
 def test_default_versions_include_all_installed_packages() -> None:
     wanted = set(digests.default_versions())
-    assert {("kubernetes", release.kubernetes) for release in _version.RELEASES.values()} <= wanted
+    assert {("kubernetes", release.kubernetes) for release in _version.DEFAULT_VERSIONS.values()} <= wanted
     names = {_pins.get_official_key(artifact) for artifact in digests.official_files(sorted(wanted))}
     assert "flannel_cni/1.9.1-flannel1/arm64/flannel-arm64" in names
     assert "coredns/1.15.0/amd64/coredns_1.15.0_linux_amd64.tgz" in names, "the lab downloads it"

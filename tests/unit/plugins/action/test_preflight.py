@@ -31,7 +31,7 @@ REQUIREMENTS = {
     "allows_selinux": False,
 }
 HOST = {"address": "192.0.2.1", "requirements": REQUIREMENTS, "expects": observations.EXPECTS}
-DEFAULT = _version.RELEASES["1.37"].kubernetes
+DEFAULT = _version.DEFAULT_VERSIONS["1.37"].kubernetes
 TOPOLOGY: dict[str, Any] = {
     "run": "7",
     "is_new": False,

@@ -47,9 +47,9 @@ def test_order_of_versions() -> None:
     assert sorted(versions(*reversed(order))) == versions(*order)
 
 
-@pytest.mark.parametrize("minor_version", sorted(_version.RELEASES))
+@pytest.mark.parametrize("minor_version", sorted(_version.DEFAULT_VERSIONS))
 def test_each_release_is_complete_and_has_a_supported_etcd(minor_version: str) -> None:
-    release = _version.RELEASES[minor_version]
+    release = _version.DEFAULT_VERSIONS[minor_version]
     kubernetes = parse(release.kubernetes)
     assert kubernetes.minor_version == minor_version
     assert set(release.packages) == set(_version.PACKAGES)
@@ -59,7 +59,7 @@ def test_each_release_is_complete_and_has_a_supported_etcd(minor_version: str) -
 
 @pytest.mark.parametrize(("older", "newer"), [("1.35", "1.36"), ("1.36", "1.37")])
 def test_each_release_can_be_upgraded_to_the_next(older: str, newer: str) -> None:
-    old, new = _version.RELEASES[older], _version.RELEASES[newer]
+    old, new = _version.DEFAULT_VERSIONS[older], _version.DEFAULT_VERSIONS[newer]
     assert _version.check_kubernetes_upgrade(current=parse(old.kubernetes), target=parse(new.kubernetes)) == ""
     assert _version.check_etcd_upgrade(current=parse(old.etcd), target=parse(new.etcd)) == ""
     # etcd is upgraded first, so the old API servers must support the new etcd.
@@ -69,13 +69,13 @@ def test_each_release_can_be_upgraded_to_the_next(older: str, newer: str) -> Non
 def test_package_versions_can_be_overridden() -> None:
     result = _version.resolve_package_versions(parse("1.36.9"), {"runc": "1.1.5"})
     assert result["kubernetes"] == "1.36.9"
-    assert result["etcd"] == _version.RELEASES["1.36"].etcd
+    assert result["etcd"] == _version.DEFAULT_VERSIONS["1.36"].etcd
     assert result["runc"] == "1.1.5"
 
 
 def test_unknown_release_names_the_known_ones() -> None:
     with pytest.raises(_version.VersionError, match=r"1\.99 is not known; known are 1\.35, 1\.36, 1\.37"):
-        _version.get_release(parse("1.99.0"))
+        _version.get_default_versions(parse("1.99.0"))
 
 
 @pytest.mark.parametrize(

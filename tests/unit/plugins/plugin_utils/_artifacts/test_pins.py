@@ -204,7 +204,7 @@ EVIDENCE_WITHOUT_DIGEST = {
         "https://github.com/luogangyi/rootpv/blob/44caa78bd6276f1b03f1464533c20c4c0971869b/tests/e2e/results/cri-o-runc-2026-11-16.md"
     ),
 }
-DEFAULTS = sorted({default for release in _version.RELEASES.values() for default in release.packages.items()})
+DEFAULTS = sorted({default for release in _version.DEFAULT_VERSIONS.values() for default in release.packages.items()})
 
 
 @pytest.mark.parametrize(("package", "version"), DEFAULTS)
@@ -225,9 +225,9 @@ def test_evidence_is_only_for_defaults() -> None:
     assert set(EVIDENCE_WITHOUT_DIGEST) <= set(DEFAULTS)
 
 
-@pytest.mark.parametrize("release", _version.RELEASES.values(), ids=_version.RELEASES)
+@pytest.mark.parametrize("release", _version.DEFAULT_VERSIONS.values(), ids=_version.DEFAULT_VERSIONS)
 @pytest.mark.parametrize("architecture", _plan.ARCHITECTURES)
-def test_defaults_need_no_consent(release: _version.Release, architecture: str) -> None:
+def test_defaults_need_no_consent(release: _version.DefaultVersions, architecture: str) -> None:
     target = ArtifactTarget(
         kinds=None, versions=release.packages, architecture=architecture, destination="/opt", images=False
     )

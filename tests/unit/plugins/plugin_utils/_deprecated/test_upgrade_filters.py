@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated._fi
     upgrade_steps,
 )
 
-DEFAULT = _version.RELEASES["1.37"].kubernetes
+DEFAULT = _version.DEFAULT_VERSIONS["1.37"].kubernetes
 TOPOLOGY: dict[str, Any] = {
     "run": "7",
     "hosts": {"m1": {}, "w1": {}},

@@ -233,7 +233,7 @@ def test_versions_and_binaries() -> None:
         cluster_versions={"runc": "1.1.5", "pause": "3.10"},
         cluster_binaries_directory="/srv/bin",
     )
-    assert result["versions"] == {**_version.RELEASES["1.36"].packages, "kubernetes": "1.36.4", "runc": "1.1.5"}
+    assert result["versions"] == {**_version.DEFAULT_VERSIONS["1.36"].packages, "kubernetes": "1.36.4", "runc": "1.1.5"}
     assert result["binaries"]["kubernetes"] == "/srv/bin/kubernetes/1.36.4"
     assert result["binaries"]["runc"] == "/srv/bin/runc/1.1.5"
     assert not {"pause", "coredns"} & set(result["binaries"])

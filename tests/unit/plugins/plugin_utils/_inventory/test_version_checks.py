@@ -49,9 +49,9 @@ def test_other_packages_have_the_newest_defaults() -> None:
     assert versions == {**_version.NEWEST.packages, "kubernetes": f"{KUBERNETES}.0"}
 
 
-@pytest.mark.parametrize("minor", _version.RELEASES)
+@pytest.mark.parametrize("minor", _version.DEFAULT_VERSIONS)
 def test_only_the_newest_release_can_be_upgraded_to_it(minor: str) -> None:
-    release = _version.RELEASES[minor]
+    release = _version.DEFAULT_VERSIONS[minor]
     running = {"m1": {"kube-apiserver": release.kubernetes, "etcd": release.etcd}}
     found = _upgrade.check_version_rules(running, kubernetes=f"{KUBERNETES}.0-rc.0", etcd=f"{ETCD}.0")
     assert (found == []) is (release == _version.NEWEST)

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _versions
 
-LOW, HIGH = (dict(_version.RELEASES[minor].packages) for minor in _component_table.KUBERNETES[-2:])
+LOW, HIGH = (dict(_version.DEFAULT_VERSIONS[minor].packages) for minor in _component_table.KUBERNETES[-2:])
 ALL = _version.PACKAGES
 
 

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _upgrade
 
-DEFAULT = _version.RELEASES["1.37"].kubernetes
+DEFAULT = _version.DEFAULT_VERSIONS["1.37"].kubernetes
 
 
 def component(program: str) -> dict[str, dict[str, str]]:

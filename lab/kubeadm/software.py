@@ -30,7 +30,7 @@ IPTABLES = {
 
 
 @dataclass(frozen=True)
-class Release:
+class Software:
     """Files in the cache, by name."""
 
     versions: Mapping[str, str]
@@ -39,7 +39,7 @@ class Release:
     master_images: Mapping[str, Path]
 
 
-def ensure(cache: Cache, kubernetes: str) -> Release:
+def ensure(cache: Cache, kubernetes: str) -> Software:
     """Build the files that the cache lacks."""
     build, architecture = Build(cache, kubernetes), platform.architecture()
     versions = dict(packages_to_build({"kubernetes": [kubernetes]}))
@@ -61,7 +61,7 @@ def ensure(cache: Cache, kubernetes: str) -> Release:
         described = Image(names[name], path, architecture=architecture, user=ROOT, path=USUAL_PATH)
         return _image(build, described, program=folder_of(package) / Path(path).name, base=base)
 
-    return Release(
+    return Software(
         versions=versions,
         packages={
             one.name: _package(build, one)
