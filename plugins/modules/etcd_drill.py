@@ -271,7 +271,7 @@ class ThrowawayEtcd:
                 return dict(json.loads(client.run_etcdctl(arguments, endpoints=[_drill_plan.CLIENT_URL])))
             except _model.EtcdError as error:
                 if server.poll() is not None:
-                    log = (_files.read_file(_drill_plan.LOG_FILE) or b"").decode("utf-8", "replace")
+                    log = _files.read_text(_drill_plan.LOG_FILE)
                     raise _model.EtcdError(
                         f"etcd has ended with exit code {server.returncode}: {_model.extract_error(log)}."
                     ) from None

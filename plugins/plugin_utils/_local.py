@@ -75,7 +75,7 @@ def write_private(path: str, content: bytes) -> None:
             file.flush()
             os.fsync(file.fileno())
         os.replace(temporary, path)
-        _sync_directory(os.path.dirname(path))
+        _files.sync_directory(os.path.dirname(path))
     except OSError as error:
         if temporary:
             with contextlib.suppress(OSError):
@@ -142,14 +142,6 @@ def hold_lock(path: str) -> Iterator[None]:
         file.write(f"{os.getpid()}\n")
         file.flush()
         yield
-
-
-def _sync_directory(path: str) -> None:
-    handle = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(handle)
-    finally:
-        os.close(handle)
 
 
 def name_directory(directory: str) -> str:

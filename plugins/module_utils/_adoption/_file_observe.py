@@ -106,4 +106,4 @@ def read_certificate(path: str) -> tuple[str, str]:
 def _read_text(path: str, size: int = MAX_FILE_BYTES) -> str:
     if not os.path.isfile(path):
         return ""
-    return (_files.read_file(path, size) or b"").decode(errors="replace")
+    return _files.read_text(path, size)

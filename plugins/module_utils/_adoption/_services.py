@@ -36,10 +36,6 @@ def plan_apt_mark(verb: str, packages: Sequence[str]) -> Iterator[_model.Adoptio
         yield _model.make_step(f"{verb} the packages {', '.join(packages)}", _locks.run, ["apt-mark", verb, *packages])
 
 
-def _read_text(path: str) -> str:
-    return (_files.read_file(path) or b"").decode("utf-8", "replace")
-
-
 def _read_unit_paths(name: str, attribute: str) -> list[str]:
     return _host.run(["systemctl", "show", "--value", f"--property={attribute}", f"{name}.service"]).out.split()
 
@@ -57,7 +53,7 @@ def find_drop_ins_to_mask(name: str) -> dict[str, str]:
 
 
 def _sets_command_line(path: str) -> bool:
-    directives = dict(_unit_file.parse_directives(_read_text(path)))
+    directives = dict(_unit_file.parse_directives(_files.read_text(path)))
     return "ExecStart" in directives
 
 
@@ -75,7 +71,7 @@ def _mask(name: str, drop_ins: Mapping[str, str]) -> None:
     So the unit keeps its meaning until it is replaced. A kubelet that started without its flags would end all pods.
     """
     sources = [*_read_unit_paths(name, "FragmentPath"), *drop_ins.values()]
-    merged_unit = "\n".join(_read_text(path) for path in sources)
+    merged_unit = "\n".join(_files.read_text(path) for path in sources)
     _files.write_file(Component(name).unit_path, merged_unit.encode())
     for path in drop_ins:
         _files.make_parent_directory(path)

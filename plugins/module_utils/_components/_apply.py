@@ -234,7 +234,7 @@ class ComponentOnHost:
         """Return a file with what other software has added to it on this host."""
         if file.path != CNI_FILE:
             return file
-        installed = (_files.read_file(file.path) or b"").decode("utf-8", "replace")
+        installed = _files.read_text(file.path)
         record = self._record.get("shared", {}).get(file.path)
         return _shared_files.keep_chained_plugins(file, installed=installed, record=record)
 

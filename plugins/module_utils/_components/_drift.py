@@ -106,12 +106,8 @@ def _read_lines(files: Sequence[str], directory: str) -> list[str]:
     lines = []
     for path in files:
         if os.path.dirname(path) == directory:
-            lines += [line.strip() for line in _read_text(path).splitlines()]
+            lines += [line.strip() for line in _files.read_text(path).splitlines()]
     return [line for line in lines if line and not line.startswith(("#", ";"))]
-
-
-def _read_text(path: str) -> str:
-    return (_files.read_file(path) or b"").decode("utf-8", "replace")
 
 
 def compare_kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[Difference]:
@@ -128,7 +124,7 @@ def compare_kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> It
         ):
             continue
         try:
-            actual = _normalize_spaces(_read_text(path))
+            actual = _normalize_spaces(_files.read_text(path))
         except _host.HostError:
             continue
         if actual != wanted:

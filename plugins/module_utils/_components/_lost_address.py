@@ -24,7 +24,7 @@ ADDRESS_FLAGS = {
 
 def observe(addresses: Collection[str]) -> str:
     """Return the section C(lost_address) of an observation, for a host with these addresses."""
-    units = {path: (_files.read_file(path) or b"").decode("utf-8", "replace") for path in ADDRESS_FLAGS}
+    units = {path: _files.read_text(path) for path in ADDRESS_FLAGS}
     return find_in_units(units, addresses)
 
 

@@ -104,7 +104,7 @@ def observe(names: Iterable[str], records: Mapping[str, Mapping[str, Any]], dige
             files[path] = _observe_file(path, digests)
         for path, shared in record.get("shared", {}).items():
             if files.get(path):
-                text = _read_text(path)
+                text = _files.read_text(path)
                 files[path] = _shared_files.ignore_extensions(files[path], path=path, text=text, record=shared)
         for path in record.get("watch", []):
             # For a symbolic link the content of its target matters.
@@ -161,12 +161,8 @@ def read_key_names(paths: Iterable[str]) -> list[str]:
     names = []
     for path in paths:
         if path in KEY_NAME_PATTERNS:
-            names += re.findall(KEY_NAME_PATTERNS[path], _read_text(path))
+            names += re.findall(KEY_NAME_PATTERNS[path], _files.read_text(path))
     return list(dict.fromkeys(names))
-
-
-def _read_text(path: str) -> str:
-    return (_files.read_file(path) or b"").decode("utf-8", "replace")
 
 
 def gather_facts(component: _model.Component, digests: _files.DigestCache) -> _model.ComponentFacts:
@@ -184,7 +180,7 @@ def gather_facts(component: _model.Component, digests: _files.DigestCache) -> _m
         observation["artifacts"] = _artifacts_observe.observe_artifacts()
     observed["recorded"] = record.get("files", [])
     facts = _model.extract_facts(component, observation)
-    return dataclasses.replace(facts, unit_text=_read_text(component.unit_path))
+    return dataclasses.replace(facts, unit_text=_files.read_text(component.unit_path))
 
 
 def _observe_file(path: str, digests: _files.DigestCache) -> dict[str, Any] | None:

@@ -63,7 +63,7 @@ MIN_PROCESS_AGE = 2.0
 
 def _read(path: str) -> str:
     try:
-        return (_files.read_file(path, 2**20) or b"").decode("utf-8", "replace")
+        return _files.read_text(path, 2**20)
     except _host.HostError:
         return ""
 

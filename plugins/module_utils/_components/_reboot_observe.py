@@ -40,7 +40,7 @@ def observe(root: str = "", *, components: Collection[str] = ()) -> Reboot:
         reasons = ["/run/reboot-required exists"]
     reasons += _find_replaced_code(components)
     boot = _processes.read_boot_id()
-    recorded = (_files.read_file(f"{root}{RECORD}") or b"").decode("utf-8", "replace").strip()
+    recorded = _files.read_text(f"{root}{RECORD}").strip()
     return {"reasons": reasons, "planned": recorded == boot, "rebooted": recorded not in ("", boot), "boot": boot}
 
 

@@ -22,7 +22,7 @@ def find_profiles_denying_signals(root: str = "") -> list[str]:
     try:
         if (_files.read_file(root + STACKS_LABELS) or b"").strip() != b"1":
             return []
-        loaded = (_files.read_file(root + LOADED_PROFILES) or b"").decode("utf-8", "replace")
+        loaded = _files.read_text(root + LOADED_PROFILES)
         return sorted(filter(_denies_signals, RUNTIME_PROFILE.findall(loaded)))
     except _host.HostError:
         # A host that is a container may not read these files.

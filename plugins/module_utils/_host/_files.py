@@ -142,6 +142,11 @@ def read_file(path: str, limit: int = -1) -> bytes | None:
         raise _host.HostError(f"Reading {path} failed: {error.strerror}.") from error
 
 
+def read_text(path: str, limit: int = -1) -> str:
+    """Read a file like L(read_file), as UTF-8 with other bytes replaced. The text is empty if there is no such file."""
+    return (read_file(path, limit) or b"").decode("utf-8", "replace")
+
+
 def write_file(
     path: str, content: bytes, *, mode: str = "0644", owner: str = "root", group: str = "root", temporary_name: str = ""
 ) -> None:

@@ -78,7 +78,7 @@ def _list_listeners(protocol: str) -> list[Listener]:
 
 
 def _read_text(path: str) -> str:
-    return (_files.read_file(path, 1 << 20) or b"").decode("utf-8", "replace")
+    return _files.read_text(path, 1 << 20)
 
 
 def parse_widest_routes(table: str) -> list[str]:

@@ -37,7 +37,7 @@ def prepare(system: SystemSettings) -> None:
 def _find_problems(system: SystemSettings, *, firewall: str) -> Iterator[str]:
     if firewall and system["firewall_networks"] is None and not _accepts_pods(system, firewall=firewall):
         yield _firewall.format_refusal(firewall)
-    selinux_files = {path: _read_text(path) for path in _selinux.FILES}
+    selinux_files = {path: _files.read_text(path) for path in _selinux.FILES}
     directory = system["programs_directory"]
     yield from _selinux.find_problems(selinux_files, is_allowed=system["allows_selinux"])
     if system["allows_selinux"]:
@@ -56,11 +56,7 @@ def _accepts_pods(system: SystemSettings, *, firewall: str) -> bool:
 
 
 def _find_missing_rules(system: SystemSettings, *, firewall: str) -> list[_firewall.Rule]:
-    contents = {path: _read_text(path) for path in _firewall.FILES}
+    contents = {path: _files.read_text(path) for path in _firewall.FILES}
     return _firewall.find_missing_rules(
         firewall, hosts=system["firewall_networks"] or (), pods=system["pod_networks"], contents=contents
     )
-
-
-def _read_text(path: str) -> str:
-    return (_files.read_file(path) or b"").decode("utf-8", "replace")

@@ -189,7 +189,7 @@ def _observe_pod_remains(directories: Sequence[str]) -> _reset_plan.PodRemains:
 
 
 def _find_pod_routes() -> list[str]:
-    subnets = (_files.read_file(SUBNET_FILE) or b"").decode("utf-8", "replace")
+    subnets = _files.read_text(SUBNET_FILE)
     networks = {"-4": _remains.parse_pod_network(subnets), "-6": _remains.parse_pod_network(subnets, ipv6=True)}
     routes = []
     for family, network in networks.items():
@@ -237,7 +237,7 @@ def run_if_installed(*arguments: str) -> str:
 
 
 def read_mountinfo() -> str:
-    return (_files.read_file("/proc/self/mountinfo") or b"").decode("utf-8", "replace")
+    return _files.read_text("/proc/self/mountinfo")
 
 
 def find_mount_points(directories: Iterable[str]) -> list[str]:
@@ -250,7 +250,7 @@ def find_pod_processes() -> dict[int, str]:
     """Return the processes of pods and of container shims, each with the path of its program."""
     processes = {}
     for pid in _processes.list_pids():
-        cgroup = (_files.read_file(f"/proc/{pid}/cgroup") or b"").decode("utf-8", "replace")
+        cgroup = _files.read_text(f"/proc/{pid}/cgroup")
         binary = _processes.read_binary_path(pid)
         is_shim = os.path.basename(binary).startswith(_outdated_pods.SHIMS)
         # A containerd of another product, such as Docker, has its own shim, which must not be killed.

@@ -36,25 +36,21 @@ def find(components: Collection[str]) -> dict[str, list[str]]:
     """Return the paths with data of these runtimes, by their directory."""
     patterns: dict[str, Sequence[str]] = {}
     if "containerd" in components:
-        settings = _settings_file.parse_toml(_read("/etc/containerd/config.toml"))
+        settings = _settings_file.parse_toml(_files.read_text("/etc/containerd/config.toml"))
         patterns[settings.get("state") or "/run/containerd"] = _CONTAINERD_ENTRIES
         patterns[settings.get("root") or "/var/lib/containerd"] = _CONTAINERD_ENTRIES
     if "crio" in components:
-        settings = _settings_file.parse_toml(_read("/etc/crio/crio.conf"))
+        settings = _settings_file.parse_toml(_files.read_text("/etc/crio/crio.conf"))
         patterns["/run/crio"] = ("exits", "namespaces")
         patterns[settings.get("crio.runroot") or "/run/crio/storage"] = _CRIO_ENTRIES
         patterns[settings.get("crio.root") or "/var/lib/crio/storage"] = _CRIO_ENTRIES
     if "docker" in components:
-        settings = _settings_file.parse_yaml(_read("/etc/docker/daemon.json"))
+        settings = _settings_file.parse_yaml(_files.read_text("/etc/docker/daemon.json"))
         patterns["/var/lib/cri-dockerd"] = ("sandbox",)
         patterns[settings.get("exec-root") or "/run/docker"] = ("containerd", "netns", "runtime-*")
         patterns[settings.get("data-root") or "/var/lib/docker"] = _DOCKER_ENTRIES
     found = {os.path.normpath(directory): _match(directory, names) for directory, names in patterns.items()}
     return {directory: paths for directory, paths in found.items() if paths}
-
-
-def _read(path: str) -> str:
-    return (_files.read_file(path) or b"").decode("utf-8", "replace")
 
 
 def _match(directory: str, patterns: Sequence[str]) -> list[str]:

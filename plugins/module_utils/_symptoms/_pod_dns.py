@@ -38,7 +38,7 @@ def observe(*, expected: str) -> Dns | None:
     import concurrent.futures
 
     pid = _units.read_unit_states(["kubelet.service"])["kubelet.service"].pid
-    command_line = _read_text(f"/proc/{pid}/cmdline")
+    command_line = _files.read_text(f"/proc/{pid}/cmdline")
     if "--config" not in command_line:
         return None
     servers, domain, resolver = read_settings(command_line.split("\0"))
@@ -69,7 +69,7 @@ def read_settings(arguments: Sequence[str]) -> tuple[list[str], str, str]:
         paths += sorted(glob.glob(f"{glob.escape(flags['config-dir'])}/**/*.conf", recursive=True))
     settings: dict[str, str] = {}
     for path in paths:
-        settings.update(_settings_file.parse_yaml(_read_text(path)))
+        settings.update(_settings_file.parse_yaml(_files.read_text(path)))
     servers = flags.get("cluster-dns", settings.get("clusterDNS", ""))
     domain = flags.get("cluster-domain", settings.get("clusterDomain", ""))
     resolver = flags.get("resolv-conf", settings.get("resolvConf", _system.RESOLVER))
@@ -109,7 +109,3 @@ def _is_pod_namespace(namespace: str) -> bool:
         return any(not address.ip.is_loopback for _interface, address in addresses)
     except (OSError, ImportError):
         return False
-
-
-def _read_text(path: str) -> str:
-    return (_files.read_file(path) or b"").decode("utf-8", "replace")

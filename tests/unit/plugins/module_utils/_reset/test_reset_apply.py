@@ -220,7 +220,7 @@ def test_clear_is_refused_while_something_is_mounted_in_the_directory(
 ) -> None:
     volume = host.write("pods/volume/precious")
     mountinfo = f"1 0 8:1 / / rw - ext4 /dev/sda rw\n2 1 8:2 / {host.path('pods/volume')} rw - ext4 /dev/sdb rw\n"
-    monkeypatch.setattr(_files, "read_file", lambda _path: mountinfo.encode())
+    monkeypatch.setattr(_files, "read_file", lambda _path, _limit=-1: mountinfo.encode())
     with pytest.raises(_host.HostError, match=r"still mounted there.*pods/volume"):
         _reset_apply.clear(host.path("pods"), ["volume"])
     assert os.path.exists(volume)

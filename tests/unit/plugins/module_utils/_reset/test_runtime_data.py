@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _
     ],
 )
 def test_data_moves_and_volumes_beside_it_stay(runtime, settings, database, tmp_path, monkeypatch):
-    monkeypatch.setattr(_runtime_data, "_read", lambda _path: settings.replace("ROOT", str(tmp_path)))
+    monkeypatch.setattr(_runtime_data._files, "read_text", lambda _path: settings.replace("ROOT", str(tmp_path)))
     volume = tmp_path / "volumes/shop/orders"
     volume.parent.mkdir(parents=True)
     volume.write_text("kept")
