@@ -30,6 +30,13 @@ CONFIGS = {
     "kubelet": ("k8s.io/kubelet/config/v1beta1", "KubeletConfiguration"),
     "kube-proxy": ("k8s.io/kube-proxy/config/v1alpha1", "KubeProxyConfiguration"),
     "kube-scheduler": ("k8s.io/kube-scheduler/config/v1", "KubeSchedulerConfiguration"),
+    "audit-policy": ("k8s.io/apiserver/pkg/apis/audit/v1", "Policy"),
+    "authentication": ("k8s.io/apiserver/pkg/apis/apiserver/v1", "AuthenticationConfiguration"),
+    "PodSecurity": ("k8s.io/pod-security-admission/admission/api/v1", "PodSecurityConfiguration"),
+    "EventRateLimit": (
+        "k8s.io/kubernetes/plugin/pkg/admission/eventratelimit/apis/eventratelimit/v1alpha1",
+        "Configuration",
+    ),
 }
 
 
@@ -48,7 +55,7 @@ def generate(package: str, version: str, cache: paths.Cache) -> Path:
         raise LabError(f"{package} {version} has no lock in {LOCKS}; run 'python3 -m lab lock --only {package}'")
     tools = programs.recipe(package, version).tools
     mains = {program.name: tools[program.name] for program in _schema.PROGRAMS if program.package == package}
-    configs = {name: place for name, place in CONFIGS.items() if name in mains}
+    configs = CONFIGS if package == "kubernetes" else {}
     go = golang.toolchain(cache)
     # flanneld needs cgo on amd64, and the reader does not know C.
     target = golang.environment(cache, architecture="arm64", cgo=False, go_mods=[lock / "go.mod"])
@@ -96,6 +103,9 @@ def compare_with_help(version: str, binaries: Path) -> Iterator[str]:
             yield f"the help of {program} has an unknown format"
         for name in sorted(documented.difference(flags, NO_SETTINGS)):
             yield f"the flag {name} of {program} is missing"
+        for name in re.findall(r"(?m)^ +--([\w-]+) (?:\w+Array|namedCertKey) ", text):
+            if flags.get(name) != "repeated":
+                yield f"the flag {name} of {program} is not marked as repeated"
         for name in sorted(gates.difference(schema.gates)):
             yield f"the feature gate {name} of {program} is missing"
 

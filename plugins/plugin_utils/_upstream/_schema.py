@@ -53,9 +53,11 @@ class Schema:
     Attributes:
         version: the release that it was generated from.
         flags: for each program, the type of each flag.
-        configs: for each program, the type of its file: the name of a scalar, [item], {"*": value} or {key: value}.
+        configs: the type of each configuration file, by its program or as _config_files.py names it:
+            the name of a scalar, [item], {"*": value} or {key: value}.
         gates: each feature gate with the value that it is locked to, or with None.
         former_alpha_gates: those that are alpha while it emulates the previous minor version; None if unknown.
+        admission_plugins: those of the API server.
     """
 
     version: str
@@ -63,6 +65,7 @@ class Schema:
     configs: Mapping[str, Mapping[str, Any]]
     gates: Mapping[str, bool | None]
     former_alpha_gates: Sequence[str] | None = None
+    admission_plugins: Sequence[str] = ()
 
     def describes(self, version: str) -> bool:
         return _version.parse(version).minor_version == _version.parse(self.version).minor_version
@@ -83,3 +86,9 @@ def load(package: str, version: str) -> Schema:
 
     nearest = min(sorted(DIRECTORY.glob(f"{package}-*.json")), key=distance)
     return Schema(**json.loads(nearest.read_bytes()))
+
+
+@functools.cache
+def load_all() -> tuple[Schema, ...]:
+    """Return the schemas of all packages and versions, for code that reads a value before the versions are known."""
+    return tuple(Schema(**json.loads(path.read_bytes())) for path in sorted(DIRECTORY.glob("*.json")))

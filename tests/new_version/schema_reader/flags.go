@@ -11,10 +11,19 @@ import (
 // Functions of flag and pflag whose names tell the type, such as Int32VarP.
 var typedDefinition = regexp.MustCompile(`^(Bool|Duration|Float\d+|Int\d*|Uint\d*|String)(Var)?P?$`)
 
-// Implementations of pflag.Value whose syntax the collection checks.
+// Functions of pflag for several values. A Slice splits its value at commas, and an Array does not.
+var listDefinition = regexp.MustCompile(`^\w+(Array|Slice)(Var)?P?$`)
+var listTypes = map[string]string{"Array": "repeated", "Slice": "list"}
+
+// Implementations of pflag.Value, or their constructors, whose syntax the collection needs.
 var valueTypes = map[string]string{
 	"LangleSeparatedMapStringString": "thresholds",
 	"MapStringString":                "pairs",
+	"NamedCertKeyArray":              "repeated",
+	"NewMapStringStringNoSplit":      "repeated pair",
+	"ReservedMemoryVar":              "repeated",
+	"StringSlice":                    "repeated", // of component-base, which does not split
+	"flagSlice":                      "repeated", // of flannel
 	"verbosityLevelPflag":            "uint32",
 }
 
@@ -115,11 +124,23 @@ func (f flagFinder) record(function *types.Func, call *ast.CallExpr, known texts
 	}
 	if match := typedDefinition.FindStringSubmatch(function.Name()); match != nil {
 		f.flags[name] = strings.ToLower(match[1])
-	} else if kind, ok := valueTypes[typeName(f.info.TypeOf(arguments["value"]))]; ok {
+	} else if match := listDefinition.FindStringSubmatch(function.Name()); match != nil {
+		f.flags[name] = listTypes[match[1]]
+	} else if kind := f.findValueType(arguments["value"]); kind != "" {
 		f.flags[name] = kind
 	} else if f.flags[name] == "" {
 		f.flags[name] = "any"
 	}
+}
+
+// findValueType returns "" for an implementation of pflag.Value that is not in the table.
+func (f flagFinder) findValueType(value ast.Expr) string {
+	if call, ok := value.(*ast.CallExpr); ok {
+		if constructor := f.findCallee(call); constructor != nil && valueTypes[constructor.Name()] != "" {
+			return valueTypes[constructor.Name()]
+		}
+	}
+	return valueTypes[typeName(f.info.TypeOf(value))]
 }
 
 // evaluate returns "" if the value is not known.

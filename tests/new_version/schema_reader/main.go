@@ -145,5 +145,8 @@ func main() {
 		configs[program] = describe(s.packages[place[0]].Scope().Lookup(place[1]).Type())
 	}
 	schema := map[string]any{"flags": flags, "configs": configs, "gates": s.findGates(wanted.Minor)}
+	if plugins := s.findAdmissionPlugins(); plugins != nil {
+		schema["admission_plugins"] = plugins
+	}
 	check(json.NewEncoder(os.Stdout).Encode(schema))
 }
