@@ -38,6 +38,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _host_values,
     _network_checks,
     _other_tools,
+    _partial_answers,
     _partial_values,
     _pool_checks,
     _schema_checks,
@@ -563,6 +564,7 @@ def _collect_warnings(state: _CheckState) -> None:
     state.warnings += state.remote_warnings
     state.warnings += state.parsed.warnings
     state.warnings += _flag_checks.find_warnings(state.inventory)
+    state.warnings += _partial_answers.find_warnings(state.inventory)
     state.warnings += _partial_values.find_warnings(state.inventory)
     state.warnings += _other_tools.find_warnings(
         found=state.parsed.other_installer_settings, given=state.parsed.settings.given

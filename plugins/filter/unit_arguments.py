@@ -12,6 +12,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Converts a mapping of flags to continuation lines of C(ExecStart). They are quoted for systemd and sorted by name.
   - Booleans become V(true) and V(false). Lists are joined with commas. Mappings become C(a=b) pairs.
+  - A flag that Kubernetes or flannel does not split at commas, such as C(service-account-issuer), is repeated for each item.
   - Flags with a null or empty value are ignored.
 positional: _input
 options:
@@ -41,13 +42,14 @@ from typing import Any
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _unit_arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _repeated_flags
 
 
 def unit_arguments(_input: Mapping[str, Any]) -> str:
     if not isinstance(_input, Mapping):
         raise AnsibleFilterError(f"unit_arguments takes a mapping of flags, not {type(_input).__name__}.")
     try:
-        return _unit_arguments.format_unit_arguments(_input)
+        return _unit_arguments.format_unit_arguments(_input, list_values=_repeated_flags.list_values)
     except _unit_arguments.FlagError as error:
         raise AnsibleFilterError(str(error)) from error
 

@@ -40,6 +40,7 @@ class Expectations(TypedDict):
     moved_ports: list[int]  # default ports that the host does not use
     moved_metrics: dict[str, str]  # URL of the metrics of each component whose port or address the inventory sets
     own_resolver: bool  # whether the inventory names the file with the name servers of pods
+    own_firewall: bool  # whether node_firewall_networks leaves the firewall to the user
     own_programs: bool  # whether containerd may be another build than the official one
     abilities: dict[str, bool]  # what its kernel is asked for, and whether it needs that
 
@@ -61,6 +62,7 @@ class Host(TypedDict):
     address: str  # for other hosts; empty until a run has found it
     address_ipv6: str  # empty unless the cluster is dual-stack
     address_is_set: bool  # whether the address is its node_address
+    lacks_address: bool  # whether its node_address is empty by mistake, as in a partial answer of a dynamic inventory
     outside: str  # another address or a DNS name at which the control node reaches it; empty if there is none
     peer_url: str  # of etcd. Every host has one, because a spare or a former member needs it too
     kinds: list[str]
@@ -85,6 +87,7 @@ class Api(TypedDict):
     servers: dict[str, str]  # URL of the API server of each master
     names: list[str]  # in the certificates of all API servers
     addresses: list[str]  # likewise
+    token_issuers: list[str]  # of service account tokens. The first one signs
 
 
 class Network(TypedDict):

@@ -178,7 +178,8 @@ class AddonVariables:
         setting = _expressions.Evaluator(self._action._templar, self._task_vars).evaluate_for_roles
         config = setting("masters_admission_config").get("PodSecurity") or {}
         default = (config.get("defaults") or {}).get("enforce") or setting("masters_pod_security_level")
-        exempt = (config.get("exemptions") or {}).get("namespaces") or setting("masters_pod_security_exempt_namespaces")
+        exemptions = config.get("exemptions") or {}
+        exempt = exemptions.get("namespaces", setting("masters_pod_security_exempt_namespaces")) or ()
         return {
             _pod_security.OTHER_NAMESPACES: default,
             **_pod_security.read_levels([*wanted.definitions, *wanted.namespaces, *wanted.others]),

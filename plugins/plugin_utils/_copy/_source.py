@@ -58,6 +58,8 @@ class Source:
 def read_source(directory: str, *, relative_to: str) -> Source:
     """Read whose backups a directory has."""
     path = os.path.realpath(os.path.join(relative_to, os.path.expanduser(directory)))
+    if not os.path.isdir(path):
+        raise SnapshotError(f"{path} {'is not a directory' if os.path.exists(path) else 'does not exist'}.")
     try:
         owners = _owner.parse(_local.read(os.path.join(path, _owner.FILE)) or b"")
     except _local.LocalError as error:

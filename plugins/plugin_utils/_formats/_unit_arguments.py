@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 
@@ -31,20 +31,24 @@ def format_flag_value(value: Any) -> str:
     return text.removesuffix(".0") if re.fullmatch(r"-?[0-9]+\.0", text) else text
 
 
-def format_unit_arguments(flags: Mapping[str, Any]) -> str:
+def _join_values(_name: str, value: Any) -> list[str]:
+    return [] if value is None else [format_flag_value(value)]
+
+
+def format_unit_arguments(
+    flags: Mapping[str, Any], *, list_values: Callable[[str, Any], list[str]] = _join_values
+) -> str:
     """Format flags as continuation lines of ExecStart in a systemd unit, sorted by name.
 
-    Flags without a value are left out.
+    Flags without a value are left out. C(list_values) returns the text of a flag for each time that it is given.
     """
     lines = []
     for name in sorted(flags, key=str):
-        value = "" if flags[name] is None else format_flag_value(flags[name])
-        if not value:
-            continue
-        argument = f"--{name}={value}"
-        if re.search(r"[\x00-\x1f\x7f]", argument):
-            raise FlagError(f"The flag {name} contains a line break or another control character: {argument!r}.")
-        lines.append("  " + _quote(argument))
+        for value in filter(None, list_values(str(name), flags[name])):
+            argument = f"--{name}={value}"
+            if re.search(r"[\x00-\x1f\x7f]", argument):
+                raise FlagError(f"The flag {name} contains a line break or another control character: {argument!r}.")
+            lines.append("  " + _quote(argument))
     return " \\\n".join(lines)
 
 

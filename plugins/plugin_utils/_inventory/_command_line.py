@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _repeated_flags
 
 _NAME = re.compile(r"-{0,2}([A-Za-z][\w.-]*)")
 
@@ -29,12 +30,20 @@ def parse_flags(value: Any) -> Any:
     for written_name, written in pairs:
         name = written_name.lstrip("-")
         item = _text_values.strip_line_break(written)
-        # Some flags add up if they are repeated, and of others the last one wins.
         if flags.setdefault(name, item) != item:
-            raise _text_values.NotationError(
-                f"has the flag {show_name(name)} twice", "Keep one. If it takes several values, write them as a list"
-            )
+            flags[name] = _add_up(name, flags[name], item)
     return flags
+
+
+def _add_up(name: str, first: Any, second: Any) -> list[Any]:
+    """Return the values of a flag that is given twice. Of most flags, the last one would win in silence."""
+    if not _repeated_flags.adds_up(name) or not all(
+        value and not isinstance(value, Mapping) for value in (first, second)
+    ):
+        raise _text_values.NotationError(
+            f"has the flag {show_name(name)} twice", "Keep one. If it takes several values, write them as a list"
+        )
+    return [item for value in (first, second) for item in (value if isinstance(value, list) else [value])]
 
 
 def _split_arguments(value: Any) -> Any:

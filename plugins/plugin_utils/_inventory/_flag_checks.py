@@ -213,10 +213,11 @@ def _check_hidden_paths(host: _HostSettings, role_prefixes: tuple[str, ...]) -> 
             continue
         if isinstance(value, Mapping):
             flags = host.get_flags(variable)
-            paths = {f"{name} in {variable}": path for name, path in flags.items() if READS_FILE.fullmatch(name)}
+            files = {f"{name} in {variable}": text for name, text in flags.items() if READS_FILE.fullmatch(name)}
+            paths = [(place, path) for place, text in files.items() for path in text.split(",")]
         else:
-            paths = {variable: value}
-        for place, path in paths.items():
+            paths = [(variable, value)]
+        for place, path in paths:
             if hidden := HIDDEN_DIRECTORY.match(path):
                 yield (
                     f"{place} is {show(path)}, but the sandbox of the unit hides {hidden.group()} (ProtectHome, PrivateTmp)",

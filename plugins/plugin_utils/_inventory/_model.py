@@ -51,6 +51,7 @@ class Inventory:
         asks_for_iptables: whether a setting of another installer asks for this mode of kube-proxy.
         choice: the versions of the packages, also of those that the inventory does not name.
         trial: the trial of the next minor version.
+        unanswered: for each host, the variables that describe its machine, and for which the inventory has no value.
     """
 
     groups: Mapping[str, Sequence[str]]
@@ -68,6 +69,7 @@ class Inventory:
     asks_for_iptables: bool = False
     choice: _versions.VersionChoice = dataclasses.field(default_factory=_versions.VersionChoice)
     trial: _trial.Trial = dataclasses.field(default_factory=_trial.Trial)
+    unanswered: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
 
     def group(self, name: str) -> list[str]:
         """Return the sorted hosts of a group."""

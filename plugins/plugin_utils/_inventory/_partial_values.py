@@ -21,6 +21,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _text_formats
 
 RESOURCES = tuple(name for name, spec in _value_types.STRUCTURES.items() if spec is _value_types.RESOURCES)
+EXEMPT_NAMESPACES = "masters_pod_security_exempt_namespaces"
+TOKEN_KEYS = "/etc/kubernetes/kube-apiserver/service-account.pub"
 PLURALS = {"cm": "configmaps", "configmap": "configmaps", "secret": "secrets"}
 """kubectl takes these names. An API server accepts them too, as resources that do not exist."""
 SIZE_OF_OTHER_PROGRAM = re.compile(r"[\d.]+ ?([KMGT](iB?|B)|[kmgt]b?)")
@@ -31,6 +33,8 @@ def find_warnings(inventory: Inventory) -> list[str]:
     warnings: list[str] = []
     for master in inventory.masters:
         warnings += _check_admission_plugins(inventory, master)
+        warnings += _check_exemptions(inventory, master)
+        warnings += _check_token_keys(inventory.get_flags(master, API_SERVER))
         warnings += _check_controllers(inventory, master)
         warnings += _check_encrypted_resources(inventory.get_variable(master, "masters_encrypted_resources", ()))
         for name in RESOURCES:
@@ -55,6 +59,31 @@ def _check_admission_plugins(inventory: Inventory, master: str) -> Iterator[str]
         yield (
             f"enable-admission-plugins in {API_SERVER} replaces masters_admission_plugins, and so leaves out "
             f"{', '.join(lost)}. Name them in the flag too, or remove it."
+        )
+
+
+def _check_exemptions(inventory: Inventory, master: str) -> Iterator[str]:
+    """Warn of a list that replaces the exempt namespaces. The sample in the documentation of Kubernetes is empty."""
+    config = inventory.get_variable(master, "masters_admission_config", {}).get("PodSecurity")
+    exemptions = config.get("exemptions") if isinstance(config, Mapping) else None
+    if not isinstance(exemptions, Mapping) or not isinstance(exemptions.get("namespaces", ""), (list, type(None))):
+        return
+    replaced = inventory.get_option(master, EXEMPT_NAMESPACES) or ()
+    if lost := [name for name in replaced if name not in (exemptions["namespaces"] or ())]:
+        yield (
+            f"exemptions.namespaces of PodSecurity in masters_admission_config replaces {EXEMPT_NAMESPACES}, and so "
+            f"leaves out {', '.join(lost)}. Pod Security may then refuse the pods of add-ons and of the network. "
+            f"Remove the key. If that is intended, set {EXEMPT_NAMESPACES} instead."
+        )
+
+
+def _check_token_keys(flags: Mapping[str, Any]) -> Iterator[str]:
+    files = flags.get("service-account-key-file")
+    signs_with_own_key = "service-account-signing-key-file" in flags
+    if files and not signs_with_own_key and TOKEN_KEYS not in format_flag_value(files).split(","):
+        yield (
+            f"service-account-key-file in {API_SERVER} replaces the keys of the cluster, so API servers may refuse "
+            f"the tokens that they sign. Write a list that also has {TOKEN_KEYS}."
         )
 
 

@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterator, Mapping
 from typing import Any, TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _flag_checks,
     _network,
@@ -18,7 +20,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _version_checks,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _partial_settings, _schema
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import (
+    _config_files,
+    _partial_settings,
+    _schema,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._validation import Mistake, Validator
 
 
@@ -33,6 +39,14 @@ def _list_node_variables() -> Iterator[str]:
 RESERVES = "workers_reserve_resources"
 SHUTS_DOWN = "workers_graceful_shutdown"
 POOL_VARIABLES = (*_list_node_variables(), RESERVES, SHUTS_DOWN)
+ADMISSION = "masters_admission_config"
+PLUGINS = "masters_admission_plugins"
+IMAGE_POLICY = "ImagePolicyWebhook"
+API_SERVER_FILES = {
+    "masters_audit_policy": (_config_files.AUDIT_POLICY, "audit-policy-file"),
+    "masters_authentication_config": (_config_files.AUTHENTICATION, "authentication-config"),
+}
+"""For each variable, the name of its file in a schema, and the flag that names the file."""
 DROPPED_SETTINGS = "dropped-settings"
 """The file in the folder of the run that takes the result of L(find_dropped_settings) to the preflight."""
 
@@ -126,7 +140,15 @@ def _group_hosts(program: _schema.Program, inventory: Inventory) -> list[list[st
     hosts = {"etcd": [*inventory.etcd, *inventory.etcd_spares], "master": inventory.masters, "node": inventory.nodes}
     groups: dict[tuple[int, ...], list[str]] = {}
     for host in hosts[program.kind]:
-        names = (program.flags_variable, program.config_variable, RESERVES, SHUTS_DOWN)
+        names = (
+            program.flags_variable,
+            program.config_variable,
+            RESERVES,
+            SHUTS_DOWN,
+            ADMISSION,
+            PLUGINS,
+            *API_SERVER_FILES,
+        )
         key = tuple(id(inventory.get_variable(host, name, None)) for name in names)
         groups.setdefault(key, []).append(host)
     return list(groups.values())
@@ -137,6 +159,8 @@ def _find_mistakes(
 ) -> Iterator[Mistake]:
     flags = variables.get(program.flags_variable) or {}
     config = variables.get(program.config_variable) or {}
+    if program.name == "kube-apiserver":
+        yield from _find_api_server_mistakes(program, variables, version=version)
     if not flags and not config:
         return
     validator = Validator(program, schema=_schema.load(program.package, version), version=version)
@@ -157,3 +181,41 @@ def _find_mistakes(
         )
     elif program.name == "etcd":
         yield from _partial_settings.check_etcd(flags)
+
+
+def _find_api_server_mistakes(
+    program: _schema.Program, variables: Mapping[str, Any], *, version: str
+) -> Iterator[Mistake]:
+    """Check the settings of the API server that are not flags."""
+    flags = variables.get(program.flags_variable) or {}
+    for file, place, content in _list_api_server_files(variables, flags):
+        reader = dataclasses.replace(program, config_variable=place)
+        schema = _schema.load(program.package, version)
+        yield from Validator(reader, schema=schema, version=version, file=file).validate_config(content)
+    if not variables.get(PLUGINS) or "enable-admission-plugins" in flags:
+        return
+    validator = Validator(program, schema=_schema.load(program.package, version), version=version)
+    yield from validator.validate_admission_plugins(variables[PLUGINS], place=PLUGINS)
+    is_configured = IMAGE_POLICY in (variables.get(ADMISSION) or {}) or "admission-control-config-file" in flags
+    if IMAGE_POLICY in variables[PLUGINS] and not is_configured:
+        what = f"{PLUGINS} has {IMAGE_POLICY}, but the API server does not start without its configuration"
+        yield Mistake(what, f"Add it to {ADMISSION}", is_error=True)
+
+
+def _list_api_server_files(
+    variables: Mapping[str, Any], flags: Mapping[str, Any]
+) -> Iterator[tuple[str, str, Mapping[str, Any]]]:
+    """Yield the name, the place and the content of each file of the inventory that the API server reads."""
+    for variable, (file, flag) in API_SERVER_FILES.items():
+        if variables.get(variable) is not None and flag not in flags:
+            yield file, variable, variables[variable]
+    if "admission-control-config-file" in flags:
+        return
+    enabled = format_flag_value(flags.get("enable-admission-plugins", _flag_checks.ADMISSION_PLUGINS)).split(",")
+    disabled = format_flag_value(flags.get("disable-admission-plugins", "")).split(",")
+    # Kubernetes enables PodSecurity by default.
+    plugins = {_config_files.POD_SECURITY, *enabled}.difference(disabled)
+    for plugin in (_config_files.POD_SECURITY, _config_files.EVENT_RATE_LIMIT):
+        content = (variables.get(ADMISSION) or {}).get(plugin)
+        if plugin in plugins and isinstance(content, Mapping):
+            yield plugin, f"{ADMISSION}.{plugin}", content

@@ -22,6 +22,11 @@ MAX_ITEMS = 1_000_000
 # A shell and a host line of INI take the quotes out of {"a":"b"}. What starts with // continues a list of URLs.
 _UNQUOTED = r" *[\w./-]+:(?!//)[^,{}\[\]\"']+"
 
+# How a file of YAML begins, as the lookups file and template return it.
+_FILE_START = r"(?:[ \t]*(?:#.*|---[ \t\r]*|\r)?\n)*[ \t]*"
+_BLOCK_MAPPING = re.compile(rf"""{_FILE_START}["']?\w[\w./-]*["']?:(\s|$)""")
+_BLOCK_LIST = re.compile(rf"{_FILE_START}- ")
+
 _MILLISECONDS = {"ms": 1, "s": 1000, "m": 60_000, "min": 60_000, "h": 3_600_000, "d": 86_400_000, "w": 604_800_000}
 # G and GB are left out: they mean powers of 1000 in Kubernetes, and powers of 1024 in systemd.
 _BYTES = {"Ki": 2**10, "KiB": 2**10, "Mi": 2**20, "MiB": 2**20, "Gi": 2**30, "GiB": 2**30, "Ti": 2**40, "TiB": 2**40}
@@ -75,7 +80,11 @@ def _convert_amounts(text: str, unit: str) -> float:
 
 def is_boolean(value: Any) -> bool:
     """Return whether the filter bool, with which roles read truth values, knows this one."""
-    return str(value).lower() in ("true", "yes", "on", "1", "false", "no", "off", "0")
+    return is_true(value) or str(value).lower() in ("false", "no", "off", "0")
+
+
+def is_true(value: Any) -> bool:
+    return str(value).lower() in ("true", "yes", "on", "1")
 
 
 def as_list(value: Any) -> Any:
@@ -89,6 +98,10 @@ def as_list(value: Any) -> Any:
         return list(value)
     if not isinstance(value, str):
         return value
+    if _BLOCK_LIST.match(value):
+        items = _parse_yaml(str(value), yaml.BaseLoader)
+        if isinstance(items, list) and all(isinstance(item, str) for item in items):
+            return items
     text = str(value).strip()
     if not text.startswith(("[", "{")):
         return [item.strip() for item in text.split(",") if item.strip()]
@@ -102,7 +115,7 @@ def as_list(value: Any) -> Any:
 
 
 def as_mapping(value: Any) -> Any:
-    """Return the mapping that a text such as C({a: 1}) stands for.
+    """Return the mapping that a text such as C({a: 1}), or the content of a YAML file, stands for.
 
     An empty value is an empty mapping. Everything else is returned as it is.
     """
@@ -111,6 +124,9 @@ def as_mapping(value: Any) -> Any:
     text = str(value).strip()
     if not text:
         return {}
+    if _BLOCK_MAPPING.match(value):
+        content = _parse_yaml(str(value), yaml.SafeLoader)
+        return content if isinstance(content, dict) else value
     if re.fullmatch(rf"\{{{_UNQUOTED}(,{_UNQUOTED})*\}}", text):
         text = re.sub(r"([{,] *[\w./-]+):", r"\1: ", text)
     parsed = _parse_structure(text)

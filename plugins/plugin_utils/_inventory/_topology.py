@@ -44,6 +44,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _label_checks,
     _network,
     _network_checks,
+    _partial_answers,
     _pool_checks,
     _ports,
     _scale,
@@ -53,6 +54,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _repeated_flags
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"
@@ -285,7 +287,15 @@ def _build_api(inventory: Inventory, *, service: str) -> Api:
         servers={host: _format_url(inventory, host, port) for host in inventory.masters},
         names=sorted(alt_names - addresses),
         addresses=sorted(addresses, key=ipaddress.IPv4Address),
+        token_issuers=_list_token_issuers(inventory),
     )
+
+
+def _list_token_issuers(inventory: Inventory) -> list[str]:
+    flag = "service-account-issuer"
+    given = inventory.get_flags(inventory.masters[0], "masters_api_server_flags").get(flag)
+    default = f"https://kubernetes.default.svc.{inventory.get_setting('cluster_domain')}"
+    return _repeated_flags.list_values(flag, given or default)
 
 
 def _collect_api_alt_names(inventory: Inventory) -> set[str]:
@@ -330,6 +340,7 @@ def _build_host(
         address=inventory.get_address(host),
         address_ipv6=str(ipv6) if ipv6 else "",
         address_is_set=bool(inventory.get_variable(host, "node_address", "")),
+        lacks_address=_partial_answers.lacks_address(inventory, host),
         outside=_find_public_name(inventory, host),
         peer_url=_format_url(inventory, host, _ports.ETCD_PEER),
         kinds=_list_kinds(inventory, host, network=network, events=events),
@@ -399,6 +410,7 @@ def _build_expectations(inventory: Inventory, host: str, *, binaries_directory: 
         moved_ports=_list_moved_ports(inventory, host, network),
         moved_metrics=_find_moved_metrics(inventory, host),
         own_resolver="resolvConf" in inventory.get_variable(host, "workers_kubelet_config", {}),
+        own_firewall=inventory.get_option(host, "node_firewall_networks") == [],
         own_programs=installs_from_directory or replaces_containerd,
     )
 

@@ -10,6 +10,7 @@ plane, which emulate the version of the cluster.
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
@@ -67,9 +68,10 @@ def decide(value: str, recorded: Mapping[str, str]) -> Trial:
     state, version = read_state(recorded)
     trial = Trial(recorded_state=state, recorded_version=version)
     minor = _version.parse(recorded[KUBERNETES]).minor_version if KUBERNETES in recorded else ""
-    if value == COMPLETE:
+    word = re.sub(r"[-_ ]", "", value.lower())
+    if word == COMPLETE:
         return dataclasses.replace(trial, request=COMPLETE)
-    if value == ROLLBACK:
+    if word == ROLLBACK:
         return dataclasses.replace(trial, request=ROLLBACK, emulated=minor)
     if value:
         wanted = _version.parse(value)

@@ -8,6 +8,7 @@ C(_value_reader.py) explains the keys.
 
 from __future__ import annotations
 
+import functools
 import os
 import re
 from collections.abc import Mapping
@@ -16,6 +17,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ARCHITECTURES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _command_line,
+    _config_notations,
     _text_values,
     _trusted_cas,
     _variable_rules,
@@ -139,6 +141,10 @@ def _make_numbers_whole(value: Any) -> Any:
 
 def _parse_settings(value: Any) -> Any:
     return _make_numbers_whole(_parse_pairs(value))
+
+
+def _declare_config(file: str) -> Spec:
+    return {"prepare": functools.partial(_config_notations.parse_config, file=file)}
 
 
 TEXT: Spec = {"type": "str"}
@@ -321,6 +327,8 @@ STRUCTURES: Mapping[str, Spec] = {
         "prepare": _name_registries,
         "example": f"{{docker.io: {REGISTRY['example']}}}",
     },
+    "masters_admission_config": {"prepare": _config_notations.parse_admission_config},
+    "masters_scheduler_config": _declare_config("kube-scheduler"),
     "node_extra_packages": {"entries": {"type": "str"}, "example": "{iscsiadm: open-iscsi}"},
     "node_labels": LABELS,
     "node_taints": TAINTS,
@@ -334,6 +342,8 @@ STRUCTURES: Mapping[str, Spec] = {
     "restore_lost_keys": NAMES,
     "restore_members": HOSTS,
     "rotate_only": NAMES,
+    "workers_kube_proxy_config": _declare_config("kube-proxy"),
+    "workers_kubelet_config": _declare_config("kubelet"),
 }
 """Roles get these variables from the topology, or through the filter as_declared. So they also work with C(-e)."""
 

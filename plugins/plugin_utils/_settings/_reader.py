@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _empty_values,
     _other_tools,
+    _partial_answers,
     _text_values,
     _value_types,
     _variables,
@@ -85,6 +86,7 @@ class _HostReading:
         converted: the variables that have to be replaced for the roles.
         problems: what is wrong, each with the remedy.
         connection: its C(ansible_host).
+        blank: the variables that describe its machine and are empty, each with its raw value.
     """
 
     values: dict[str, Any] = dataclasses.field(default_factory=dict)
@@ -95,6 +97,7 @@ class _HostReading:
     problems: list[tuple[str, str]] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
     connection: str = ""
+    blank: dict[str, Any] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -202,6 +205,7 @@ class InventoryReader:
             connections={name: host.connection for name, host in readings.items()},
             defaults={name: value for name, value in defaults.items() if name.startswith(CLUSTER_PREFIX)},
             host_defaults={name: value for name, value in defaults.items() if not name.startswith(CLUSTER_PREFIX)},
+            unanswered=_list_unanswered(readings),
         )
 
     def _read_control_node(self, raw: Mapping[str, Any], *, context: Mapping[str, Any]) -> _HostReading:
@@ -278,8 +282,11 @@ class InventoryReader:
             try:
                 address = self._evaluate(raw[connection], evaluator).value
                 host.connection = "" if address in (None, _expressions.OMIT) else str(address)
+                _note_if_blank(host, _partial_answers.CONNECTION, address, raw=raw[connection])
             except _expressions.ExpressionError as error:
                 host.problems += _explain_failure(connection, str(error), expression=raw[connection], context=context)
+        elif _partial_answers.CONNECTION in raw:
+            _note_if_blank(host, _partial_answers.CONNECTION, None, raw=None)
         if not self._is_repeated_read:
             # Facts that shadow a variable were refused before. The others are no settings, whatever their names look
             # like.
@@ -314,6 +321,7 @@ class InventoryReader:
         if result is None:
             return
         host.results[name] = result
+        _note_if_blank(host, name, result.value, raw=raw)
         if result.value == _expressions.OMIT or self._known.means_default(name, result.value):
             host.given.remove(name)
         else:
@@ -404,6 +412,23 @@ class InventoryReader:
                 literal = _expressions.EvaluatedValue(to_plain(value))
             self._inspections[id(value)] = _Inspection(value, size_problem, literal)
         return self._inspections[id(value)]
+
+
+def _note_if_blank(host: _HostReading, name: str, value: Any, *, raw: Any) -> None:
+    if name in _partial_answers.EFFECTS and _empty_values.is_empty(value) and not _partial_answers.has_fallback(raw):
+        host.blank[name] = raw
+
+
+def _list_unanswered(readings: Mapping[str, _HostReading]) -> dict[str, list[str]]:
+    """Return the empty variables of each host. An empty literal counts only if another host has a value."""
+    with_value = {name for name in _partial_answers.EFFECTS if any(host.values.get(name) for host in readings.values())}
+    if any(host.connection for host in readings.values()):
+        with_value.add(_partial_answers.CONNECTION)
+    return {
+        name: [variable for variable, raw in host.blank.items() if variable in with_value or "{" in str(raw)]
+        for name, host in readings.items()
+        if host.blank
+    }
 
 
 def _explain_failure(

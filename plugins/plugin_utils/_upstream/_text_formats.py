@@ -48,6 +48,8 @@ RECLAIM = TextFormat("a quantity or a percentage above 0", "500Mi or 5%", f"{_QU
 LOG_SIZE = TextFormat("a size", "10Mi or 1536Mi", r"[+-]?(\d+([KMGTPE]i|[eE]\+?\d+)?|(\d+\.?\d*|\.\d+)[kMGTPE])")
 CPUS = TextFormat("a list of CPUs by their numbers", "0,1 or 0-3", r"\d+(-\d+)?(,\d+(-\d+)?)*")
 NUMA_MEMORY = TextFormat("memory by NUMA node", "0:memory=1Gi;1:memory=2Gi", f"{_NUMA_NODE}(;{_NUMA_NODE})*")
+PAIR = TextFormat("a name with a value", "NAME=VALUE", r"[^=]+=.*")
+SNI = TextFormat("a certificate with its key", "CERTIFICATE,KEY or CERTIFICATE,KEY:NAME,NAME", r"[^,:]*,[^,:]*(:.+)?")
 PORTS = TextFormat("a range of ports", "30000-32767", r" *\d+([-+]\d+)? *")
 
 _SIGNALS = (
@@ -91,6 +93,7 @@ FLAGS: Mapping[str, Format] = {
     "log-text-info-buffer-size": QUANTITY,
     "reserved-memory": NUMA_MEMORY,
     "service-node-port-range": PORTS,
+    "tls-sni-cert-key": SNI,
 }
 
 

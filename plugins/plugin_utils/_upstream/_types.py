@@ -31,6 +31,8 @@ def check_flag(text: str, expected: str) -> str:
         return _check_integer(_parse_integer(text), expected)
     if expected.startswith("float") and _parse_float(text) is None:
         return "a number"
+    if expected == "repeated pair" and "=" not in text:
+        return "NAME=VALUE"
     if expected in SEPARATORS and any(item and SEPARATORS[expected] not in item for item in text.split(",")):
         return f"a list of NAME{SEPARATORS[expected]}VALUE"
     return ""

@@ -18,11 +18,16 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _schema, _text_formats, _types
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import (
+    _config_files,
+    _repeated_flags,
+    _schema,
+    _text_formats,
+    _types,
+)
 
-# The other programs do not start with an unknown key.
-IGNORE_UNKNOWN_KEYS = ("kubelet", "kube-proxy")
+# With an unknown key in another file, its program does not start.
+IGNORE_UNKNOWN_KEYS = ("kubelet", "kube-proxy", _config_files.AUDIT_POLICY, _config_files.EVENT_RATE_LIMIT)
 MIN_SIMILARITY = 0.8
 
 
@@ -43,14 +48,15 @@ class Mistake:
 
 
 class Validator:
-    """Validates settings for one version of a program."""
+    """Validates settings for one version of a program. C(file) names its configuration, if it has several."""
 
-    def __init__(self, program: _schema.Program, *, schema: _schema.Schema, version: str) -> None:
+    def __init__(self, program: _schema.Program, *, schema: _schema.Schema, version: str, file: str = "") -> None:
         self._program = program
         self._schema = schema
         self._version = version
         self._flags = schema.flags[program.name]
-        self._config = schema.configs.get(program.name, {})
+        self._file = file or program.name
+        self._config = schema.configs.get(self._file, {})
 
     def validate_flags(self, flags: Mapping[str, Any]) -> Iterator[Mistake]:
         for key, value in flags.items():
@@ -59,18 +65,34 @@ class Validator:
             place = f"{show_name(written.partition('=')[0])} in {self._program.flags_variable}"
             if name != written and name in self._flags:
                 yield Mistake(f"{place} has an underscore, but flags are merged by their exact names", f"Write {name}")
-            text = "" if value is None else format_flag_value(value)
-            if text:
+            texts = _repeated_flags.list_values(name, value)
+            if len(texts) > 1 and not all(texts):
+                what = f"{place} has an empty item, as from an environment variable that is not set"
+                yield Mistake(what, "Give it a value, or take it out", is_error=True)
+            for text in filter(None, texts):
                 yield from self._validate_flag(name, text, place=place)
 
     def validate_config(self, config: Mapping[str, Any]) -> Iterator[Mistake]:
         variable = self._program.config_variable
         yield from self._validate_value(config, self._config, place=variable)
+        for what, remedy in _config_files.find_problems(self._file, config, place=variable):
+            # Another version may know more words.
+            is_certain = self._schema.describes(self._version)
+            yield Mistake(f"{what}, so {self._title} would not start", remedy, is_error=is_certain)
         gates = config.get("featureGates")
         if "featureGates" in self._config and isinstance(gates, Mapping):
             for name, value in gates.items():
                 if isinstance(value, bool):
                     yield from self._validate_gate(str(name), is_on=value, place=f"{variable}.featureGates")
+
+    def validate_admission_plugins(self, names: Iterable[str], *, place: str) -> Iterator[Mistake]:
+        known = self._schema.admission_plugins
+        for name in names:
+            if name and name not in known:
+                # A similar name, such as PodSecurity for PodSecurityPolicy, may be quite another plugin.
+                respelled = _find_respelled(name, known)
+                remedy = f"Did you mean {respelled}?" if respelled else ""
+                yield self._report_unknown(name, place=f"the plugin {show_name(name)} of {place}", remedy=remedy)
 
     def _validate_flag(self, name: str, text: str, *, place: str) -> Iterator[Mistake]:
         if name not in self._flags:
@@ -79,6 +101,8 @@ class Validator:
                 yield self._report_unknown(name, place=place, remedy=self._suggest_flag(name))
         elif name == "feature-gates":
             yield from self._validate_gates_flag(text, place=place)
+        elif name in ("enable-admission-plugins", "disable-admission-plugins"):
+            yield from self.validate_admission_plugins(text.split(","), place=place)
         elif needed := _types.check_flag(text, self._flags[name]):
             yield self._report_type(place, needed, remedy=f"Write {needed}")
         elif text_format := _text_formats.FLAGS.get(name):
@@ -146,7 +170,7 @@ class Validator:
     def _validate_mapping(
         self, mapping: Mapping[Any, Any], fields: Mapping[str, Any], *, place: str
     ) -> Iterator[Mistake]:
-        is_ignored = self._program.name in IGNORE_UNKNOWN_KEYS
+        is_ignored = self._file in IGNORE_UNKNOWN_KEYS
         for key, value in mapping.items():
             key_place = f"{place}.{show_name(str(key))}"
             expected = fields.get(key, fields.get("*"))

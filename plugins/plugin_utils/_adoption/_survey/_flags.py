@@ -65,7 +65,7 @@ def import_flags(
             continue
         elif len(set(values)) > 1 and not is_list:
             yield Refusal(
-                f"{component} has {flag} several times, but a unit of the collection has each flag once",
+                f"{component} has {flag} several times, but the survey imports only one value",
                 "Keep one of them",
             )
         elif not value or "$(" in value:

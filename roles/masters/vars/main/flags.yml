@@ -51,6 +51,12 @@ __masters_api_server_flags:
   tls-cert-file: /etc/kubernetes/kube-apiserver/serving.crt
   tls-private-key-file: /etc/kubernetes/kube-apiserver/serving.key
 
+# Earlier versions have joined a list of issuers with commas, and so made one issuer of it. Its tokens stay valid until the list changes.
+__masters_joined_issuer: "{{ cluster_topology.api.token_issuers | join(',') }}"
+__masters_joined_issuer_flags: >-
+  {{ {'service-account-issuer': cluster_topology.api.token_issuers + [__masters_joined_issuer]} if cluster_topology.api.token_issuers | length > 1
+  and __masters_joined_issuer in ansible_facts.host_observation.token_issuers | default([]) else {} }}
+
 # Controllers use only the API server of their own host. Its restart takes up to ten seconds on a small machine.
 # With these values, a leader keeps its lease during the restart. With the defaults of Kubernetes (15 s and 10 s), it would lose it in each upgrade.
 __masters_lease: {duration: 20s, renewal: 15s}
@@ -89,7 +95,8 @@ __masters_scheduler_flags:
   tls-private-key-file: /etc/kubernetes/kube-scheduler/serving.key
 
 __masters_scheduler_settings: >-
-  {{ __masters_scheduler_config | quorate.kubernetes.merge_settings(cluster_topology.by_size.masters_scheduler_config, masters_scheduler_config) }}
+  {{ __masters_scheduler_config | quorate.kubernetes.merge_settings(cluster_topology.by_size.masters_scheduler_config,
+  masters_scheduler_config | quorate.kubernetes.as_declared('masters_scheduler_config')) }}
 
 __masters_scheduler_config:
   apiVersion: kubescheduler.config.k8s.io/v1

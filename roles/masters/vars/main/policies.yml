@@ -35,7 +35,9 @@ __masters_admission_config:
   apiVersion: apiserver.config.k8s.io/v1
   kind: AdmissionConfiguration
   plugins: "{{ __masters_admission_settings | dict2items(key_name='name', value_name='configuration') }}"
-__masters_admission_settings: "{{ __masters_admission_plugin_config | quorate.kubernetes.merge_settings(masters_admission_config) }}"
+__masters_admission_settings: >-
+  {{ __masters_admission_plugin_config
+  | quorate.kubernetes.merge_settings(masters_admission_config | quorate.kubernetes.as_declared('masters_admission_config')) }}
 
 # Node and RBAC. Before them comes a webhook that denies expelled hosts.
 __masters_authorization: "{{ __masters_expelled | list | quorate.kubernetes.authorization_config(unreachable=__masters_unreachable_path) }}"

@@ -30,7 +30,11 @@ __workers_former_components: "{{ [] if cluster_topology.api.balanced else [{'nam
 
 __workers_kubelet_settings: >-
   {{ __workers_kubelet_config | quorate.kubernetes.merge_settings(__workers_kubelet_docker_config, __workers_kubelet_protection,
-  __workers_kubelet_eviction_config, workers_kubelet_config) }}
+  __workers_kubelet_eviction_config, __workers_kubelet_given) }}
+__workers_kubelet_given: "{{ workers_kubelet_config | quorate.kubernetes.as_declared('workers_kubelet_config') }}"
+
+__workers_kube_proxy_settings: >-
+  {{ __workers_kube_proxy_config | quorate.kubernetes.merge_settings(workers_kube_proxy_config | quorate.kubernetes.as_declared('workers_kube_proxy_config')) }}
 __workers_kubelet_kubeconfig: >-
   {{ cluster_topology.api.local | quorate.kubernetes.kubeconfig(user='kubelet', directory='/etc/kubernetes/kubelet') }}
 __workers_kube_proxy_kubeconfig: >-
@@ -85,7 +89,7 @@ __workers_proxy_components:
         mode: "0700"
     files:
       - path: /etc/kubernetes/kube-proxy/config.yaml
-        content: "{{ __workers_kube_proxy_config | quorate.kubernetes.merge_settings(workers_kube_proxy_config) | to_nice_yaml(indent=2) }}"
+        content: "{{ __workers_kube_proxy_settings | to_nice_yaml(indent=2) }}"
         mode: "0600"
       - path: /etc/kubernetes/kube-proxy/kubeconfig
         content: "{{ __workers_kube_proxy_kubeconfig | to_nice_yaml(indent=2) }}"

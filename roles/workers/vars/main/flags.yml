@@ -47,7 +47,7 @@ __workers_kubelet_config:
 # Without this key, kubelet turns off each threshold that evictionHard does not name.
 __workers_kubelet_eviction_config: "{{ {'mergeDefaultEvictionSettings': true} if __workers_merges_eviction else {} }}"
 __workers_merges_eviction: >-
-  {{ cluster_topology.scale.merged_eviction and (workers_kubelet_config | quorate.kubernetes.as_mapping).get('evictionHard') is truthy }}
+  {{ cluster_topology.scale.merged_eviction and __workers_kubelet_given.get('evictionHard') is truthy }}
 
 __workers_kube_proxy_flags:
   config: /etc/kubernetes/kube-proxy/config.yaml

@@ -7,7 +7,7 @@ __workers_reservation: >-
 __workers_kubelet_protection: >-
   {{ (__workers_reservation if workers_reserve_resources | bool else {})
   | quorate.kubernetes.kubelet_protection(graceful_shutdown=workers_graceful_shutdown | bool,
-  config=workers_kubelet_config | quorate.kubernetes.as_mapping, flags=workers_kubelet_flags | quorate.kubernetes.as_mapping) }}
+  config=__workers_kubelet_given, flags=workers_kubelet_flags | quorate.kubernetes.as_mapping) }}
 
 # Otherwise kubelet would write such a file itself, which no preview shows and no run repairs.
 __workers_shutdown_files: "{{ [__workers_logind_file] if 'shutdownGracePeriod' in __workers_kubelet_protection else [] }}"

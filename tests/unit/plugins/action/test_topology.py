@@ -897,3 +897,28 @@ def test_playbook_that_applies_no_manifests_does_not_need_them(playbook: Playboo
         {**GOOD, "all": {"vars": {"addons_files": ["gone"]}}}, playbook="- import_playbook: quorate.kubernetes.status"
     )
     assert (run.connected, "addons_files" in run.output) == (True, False), run.output
+
+
+def test_partial_answer_of_a_dynamic_inventory_is_named(playbook: Playbook) -> None:
+    workers = {
+        "null": {"ansible_host": "203.0.113.1", "node_address": "{{ private_ip }}", "private_ip": None},
+        "literal": {"ansible_host": "203.0.113.2", "node_address": ""},
+        "intended": {"ansible_host": "10.0.1.1", "node_address": "{{ private_ip | default('') }}"},
+        "absent": {"ansible_host": "203.0.113.3"},
+        "stopped": {"ansible_host": None, "node_address": "10.0.1.2", "node_zone": "{{ zone }}", "zone": ""},
+    }
+    masters = {
+        f"m{number}": {"ansible_host": f"198.51.100.{number}", "node_address": f"10.0.0.{number}"}
+        for number in (1, 2, 3)
+    }
+    run = playbook.run({"masters": {"hosts": masters}, "workers": {"hosts": workers}})
+    assert re.findall(r"WARNING\]: (.*?): (\w+) is (empty|not set)", run.output) == [
+        ("stopped", "ansible_host", "empty"),
+        ("literal, null", "node_address", "empty"),
+        ("stopped", "node_zone", "empty"),
+        ("absent", "node_address", "not set"),
+    ], run.output
+    assert [name for name, host in run.topologies["m1"]["hosts"].items() if host["lacks_address"]] == [
+        "literal",
+        "null",
+    ]

@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream impor
     _schema,
     _text_formats,
 )
+from tests import config_files
 from tests.defaults import DEFAULTS
 from tests.new_version import schemas
 
@@ -92,6 +93,8 @@ def test_valid_settings(variables: dict[str, Any]) -> None:
         ({CONFIG: {"registerWithTaints": [{"key": "a", "efect": "NoSchedule"}]}}, "effect?"),
         ({CONFIG: {"featureGates": {"allAlpha": True}}}, "AllAlpha?"),
         ({CONFIG: {"featureGates": {"NodeSwap": False}}}, "locked to true"),
+        ({"masters_admission_plugins": ["AlwaysPullImages", "PodSecurityPolicy"]}, "PodSecurityPolicy"),
+        ({API: {"disable-admission-plugins": ["Priority", "servicEaccount"]}}, "ServiceAccount?"),
         ({CONFIG: {1: 2}}, "unknown"),
         ({PROXY: {"strictARP": True}}, "{ipvs: {strictARP: ...}}"),
         ({"masters_scheduler_config": {"profile": []}}, "does not start"),
@@ -239,3 +242,39 @@ def test_each_format_belongs_to_a_setting_of_upstream() -> None:
 def test_check_knows_the_gates_of_the_role_etcd() -> None:
     variables = yaml.safe_load((_expressions.ROLES / "etcd/vars/main/flags.yml").read_text(encoding="utf-8"))
     assert variables["__etcd_flags"]["feature-gates"] == dict.fromkeys(_partial_settings.ETCD_GATES, True)
+
+
+def set_file(file: str, config: dict[str, Any]) -> dict[str, Any]:
+    variables = {name: variable for variable, (name, _flag) in _schema_checks.API_SERVER_FILES.items()}
+    return {variables[file]: config} if file in variables else {_schema_checks.ADMISSION: {file: config}}
+
+
+@pytest.mark.parametrize(("file", "config"), config_files.REFUSED, ids=str)
+def test_file_with_which_the_api_server_does_not_start(file: str, config: dict[str, Any]) -> None:
+    errors, warnings = check(set_file(file, config))
+    assert (len(errors), warnings) == (1, [])
+    own_files = dict.fromkeys(("audit-policy-file", "authentication-config", "admission-control-config-file"), "/own")
+    assert check({**set_file(file, config), API: own_files}) == ([], [])
+
+
+@pytest.mark.parametrize(("file", "config"), config_files.ACCEPTED, ids=str)
+def test_file_with_which_the_api_server_starts(file: str, config: dict[str, Any]) -> None:
+    assert check(set_file(file, config)) == ([], [])
+
+
+def test_settings_of_a_disabled_plugin_are_not_read() -> None:
+    variables = set_file("EventRateLimit", {"limits": []})
+    assert check({**variables, API: {"enable-admission-plugins": ["NodeRestriction"]}}) == ([], [])
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {"masters_scheduler_config": {"apiVersion": "kubescheduler.config.k8s.io/v1beta3"}},
+        {"masters_admission_plugins": ["ImagePolicyWebhook"]},
+        {API: {"service-account-issuer": ["", "https://a"]}},
+        {API: {"tls-sni-cert-key": ["a.crt", "a.key", "b.crt", "b.key"]}},
+    ],
+)
+def test_outdated_or_incomplete_setting(variables: dict[str, Any]) -> None:
+    assert len(check(variables)[0]) == 1

@@ -140,6 +140,7 @@ def test_stacked_cluster() -> None:
         "address": "192.0.2.11",
         "address_ipv6": "",
         "address_is_set": False,
+        "lacks_address": False,
         "outside": "",
         "expects": {
             "modules": [],
@@ -147,6 +148,7 @@ def test_stacked_cluster() -> None:
             "moved_ports": [],
             "moved_metrics": {},
             "own_resolver": False,
+            "own_firewall": False,
             "own_programs": False,
             "abilities": {"flannel_iptables": True, "iptables": True},
         },

@@ -210,6 +210,13 @@ def test_edited_copy_of_the_record_does_not_bring_a_trial_back():
     assert not _trial.decide("", _versions.parse(merged)).version
 
 
+@pytest.mark.parametrize(
+    ("written", "word"), [("Rollback", "rollback"), ("roll-back", "rollback"), ("COMPLETE", "complete")]
+)
+def test_words_are_read_like_choices(written, word):
+    assert _trial.decide(written, RUNNING).request == word
+
+
 def test_bundle_serves_both_ways_out(build):
     version_sets = _bundle_needs.list_version_sets(build(RUNNING, cluster_version=OLD), [], pinned=())
     assert {versions["kubernetes"] for versions in version_sets} == {OLD, NEW}

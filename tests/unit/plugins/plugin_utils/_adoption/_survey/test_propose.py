@@ -87,7 +87,7 @@ def test_cluster_of_the_lab_gets_the_settings_of_the_lab_and_no_hardening():
 
 
 POD_SECURITY = {"plugins": [{"name": "PodSecurity", "configuration": {"defaults": {"enforce": "restricted"}}}]}
-POLICY = {"rules": [{"level": "Metadata", "resources": [{"resources": ["secrets"]}]}]}
+POLICY = {"apiVersion": "audit.k8s.io/v1", "rules": [{"level": "Metadata", "resources": [{"resources": ["secrets"]}]}]}
 CARRIED = {
     "flag": (static_pod(API, "--event-ttl=2h"), "m1 masters_api_server_flags event-ttl", "2h"),
     "repeated list": (

@@ -1,0 +1,42 @@
+"""Settings for the files of the API server. A unit test gives them to the inventory check, and another test to the binary."""
+
+from __future__ import annotations
+
+POLICY = {"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "Metadata"}]}
+
+
+def _audit(**rule):
+    return "audit-policy", {**POLICY, "rules": [{"level": "None", **rule}]}
+
+
+REFUSED = [
+    ("audit-policy", {**POLICY, "apiVersion": "audit.k8s.io/v1beta1"}),
+    ("audit-policy", {"rules": POLICY["rules"]}),
+    ("audit-policy", {**POLICY, "rules": []}),
+    ("audit-policy", {**POLICY, "omitStages": ["Received"]}),
+    _audit(level="metadata"),
+    _audit(level=None),
+    _audit(users="anna"),
+    _audit(nonResourceURLs=["healthz"]),
+    _audit(nonResourceURLs=["/healthz"], namespaces=["shop"]),
+    _audit(resources=[{"group": "apps/v1"}]),
+    _audit(resources=[{"resourceNames": ["web"]}]),
+    ("authentication", {"apiVersion": "apiserver.k8s.io/v1"}),
+    ("PodSecurity", {"defaults": {"enforce": "Restricted"}}),
+    ("PodSecurity", {"defaults": {"enforce-version": "1.36"}}),
+    ("EventRateLimit", {"limits": []}),
+    ("EventRateLimit", {"limits": [{"type": "User", "qps": 5}]}),
+    ("EventRateLimit", {"limits": [{"type": "Pod", "qps": 5, "burst": 5}]}),
+]
+ACCEPTED = [
+    (
+        "audit-policy",
+        {"apiVersion": POLICY["apiVersion"], "rules": [{"level": "None", "nonResourceURLs": ["*", "/a*"]}]},
+    ),
+    ("authentication", {"apiVersion": "apiserver.config.k8s.io/v1beta1"}),
+    (
+        "PodSecurity",
+        {"apiVersion": "pod-security.admission.config.k8s.io/v1beta1", "defaults": {"warn-version": "v1.30"}},
+    ),
+    ("EventRateLimit", {"limits": [{"type": "Namespace", "qps": 50, "burst": 100, "cacheSize": 2000}]}),
+]
