@@ -16,6 +16,7 @@ EXPECTS = {
     "moved_ports": [],
     "moved_metrics": {},
     "own_resolver": False,
+    "own_firewall": False,
     "own_programs": False,
     "abilities": {},
 }
@@ -44,6 +45,8 @@ def system(*addresses, **changes):
         "unloadable_modules": {},
         "firewall": "",
         "widest_routes": [],
+        "exposed_addresses": [],
+        "has_cloud_setup": False,
         "lacks_apparmor_parser": False,
         "glibc": "2.36",
         "folders": {},

@@ -75,6 +75,8 @@ class System(TypedDict):
     unloadable_modules: dict[str, str]  # absent, forbidden or locked
     firewall: str  # ufw, iptables or nftables; empty if none blocks connections
     widest_routes: list[str]  # a few IPv4 destinations, such as 0.0.0.0/0; only of a new host
+    exposed_addresses: list[str]  # public IPv4 addresses, unless ufw or a packet filter refuses connections by default
+    has_cloud_setup: bool  # whether nm-cloud-setup is enabled
     lacks_apparmor_parser: bool
     glibc: str
     folders: dict[str, DirectoryAccess]
@@ -190,6 +192,15 @@ class VirtualAddress(TypedDict):
     owner: str  # otherwise, who answers for it
 
 
+class Overlap(TypedDict):
+    """A network of the host that lies in one of the cluster."""
+
+    network: str  # that of the cluster
+    interface: str
+    kind: str  # address, or a route: link or gateway
+    what: str  # the network of the address, or the destination of the route
+
+
 class _Network(TypedDict):
     abilities: dict[str, str | None]  # why the kernel lacks each; empty if it has it, None if unknown
 
@@ -198,6 +209,7 @@ class Network(_Network, total=False):
     """What the host supports of the network settings. It has only the keys that were requested."""
 
     ipv6: Ipv6
+    overlaps: list[Overlap]
     policies: list[str] | None  # NAMESPACE/NAME of each NetworkPolicy; None without an answer
     virtual_address: VirtualAddress
 
@@ -334,6 +346,9 @@ class Sections(TypedDict, total=False):
     runtime_damage: dict[str, str]
     trusted_cas: dict[str, str]  # the digest of each file of the collection in the trust store; only if there are any
     lost_address: str  # the address that etcd or kubelet is set up for; only if no interface has it
+    token_issuers: list[str]  # of the API server, of which the first signs; only if its unit tells them
+    # What the binaries of an unfinished first run take of the space below each path; only if there are any.
+    binary_space: dict[str, float]
     restarts: dict[str, Restart]  # what this run has restarted
 
 

@@ -97,6 +97,12 @@ options:
         description:
           - URL of an API server, from which a master lists the NetworkPolicies.
         type: str
+      reserved:
+        description:
+          - The networks of pods and Services. The host reports its other addresses and routes in them.
+        type: list
+        elements: str
+        default: []
       virtual_address:
         description:
           - The virtual address of the API. A host that is not set up for it asks on its link whether it is in use.
@@ -301,6 +307,15 @@ ansible_facts:
           description: Internal. The address that etcd or kubelet is set up for.
           returned: if no interface has it
           type: str
+        token_issuers:
+          description: Internal. The issuers of service account tokens that the API server accepts.
+          returned: if its unit tells them
+          type: list
+          elements: str
+        binary_space:
+          description: Internal. The bytes that the binaries of an unfinished first run take, by the paths of C(space).
+          returned: if there are any
+          type: dict
         trusted_cas:
           description: Internal. The digest of each file that the collection has added to the trust store.
           returned: if there is one
@@ -378,7 +393,7 @@ import contextlib
 import os
 import shutil
 import time
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
@@ -392,6 +407,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _overrides,
     _reboot_observe,
     _runtime_damage,
+    _token_issuers,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
@@ -434,6 +450,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
             "abilities": {"type": "list", "elements": "str", "choices": sorted(_abilities.REQUIREMENTS), "default": []},
             "ipv6": {"type": "bool", "default": False},
             "policies_server": {"type": "str"},
+            "reserved": {"type": "list", "elements": "str", "default": []},
             "virtual_address": {"type": "str"},
         },
     },
@@ -492,6 +509,10 @@ def observe(params: dict[str, Any]) -> Report:
     }
     if records and (address := _lost_address.observe(observation["system"]["addresses"])):
         observation["lost_address"] = address
+    if not records and (used := _measure_binaries(params["programs_directory"], artifacts, observation["space"])):
+        observation["binary_space"] = used
+    if "kube-apiserver" in records and (issuers := _token_issuers.observe()):
+        observation["token_issuers"] = issuers
     if trusted_cas := _trust_store.observe():
         observation["trusted_cas"] = trusted_cas
     _add_optional_sections(observation, params, records=records, installed=installed)
@@ -543,6 +564,16 @@ def _list_directories(params: dict[str, Any]) -> dict[str, str]:
     if params["etcd_events_directory"]:
         users[params["etcd_events_directory"]] = "etcd"
     return users
+
+
+def _measure_binaries(directory: str | None, artifacts: Iterable[str], paths: Iterable[str]) -> dict[str, float]:
+    """Return the size of the binaries and images on the file system of each path."""
+    files = set(artifacts)
+    for parent, _directories, names in os.walk(directory) if directory else ():
+        files.update(os.path.join(parent, name) for name in names)
+    states = [os.lstat(file) for file in files if os.path.lexists(file)]
+    devices = {path: os.stat(path).st_dev for path in paths if states and os.path.exists(path)}
+    return {path: sum(state.st_size for state in states if state.st_dev == device) for path, device in devices.items()}
 
 
 def _read_small_file(path: str) -> str | None:

@@ -7,9 +7,11 @@ All that was typed and printed is in terminal.log, in the ephemeral directory of
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import dataclasses
 import getpass
+import ipaddress
 import json
 import os
 import re
@@ -48,13 +50,6 @@ PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
 SUMMARY = "The run has made|Check mode has"
 REPORT = "HEALTHY|WARNING|BROKEN"
 REFUSAL = r"\[ERROR\]"
-
-
-@pytest.fixture(scope="session")
-def addresses():
-    """All machines, also those that are not in the cluster yet."""
-    machines = yaml.safe_load((SCENARIO / "inventory/hosts.yml").read_text(encoding="utf-8"))["machines"]["hosts"]
-    return {name: machine["ansible_host"] for name, machine in machines.items()}
 
 
 @pytest.fixture
@@ -143,6 +138,22 @@ def test_preview_of_a_new_cluster_changes_nothing(reader, inventory, hosts):
     reader.do(*(block for block in blocks("build") if block.path))
     reader.sees("preview", assert_no_warning(reader.follow("preview")), first=SUMMARY)
     assert run_parallel(lambda name: hosts[name].file("/opt/quorate").exists, NODES) == dict.fromkeys(NODES, False)
+    assert not (inventory / "pki").exists()
+
+
+def test_network_of_a_host_in_the_pod_network_is_refused(reader, inventory, hosts):
+    reader.do(*(block for block in blocks("build") if block.path))
+    storage = ipaddress.ip_network(reader.variables()["cluster_pod_network"])[2]
+    run_command(
+        hosts["w1"], "ip link add eth1 type veth peer name switch && ip link set switch up && ip link set eth1 up"
+    )
+    try:
+        run_command(hosts["w1"], f"ip address add {storage}/24 dev eth1")
+        run = reader.type(f"{PLAYBOOK}site", fails=True)
+    finally:
+        run_command(hosts["w1"], "ip link delete eth1")
+    assert re.search(r"w1: cluster_pod_network \S+ overlaps .* eth1", run.flat_output), run.last_lines
+    assert not hosts["w1"].file("/opt/quorate").exists
     assert not (inventory / "pki").exists()
 
 
@@ -377,6 +388,40 @@ def test_login_by_oidc_gives_the_role_of_the_group(reader, inventory, api, addre
         assert (
             'User "oidc:ben@example.com" cannot list resource "pods"' in ben.type("kubectl get pods", fails=True).output
         )
+
+
+def read_issuer(token):
+    return json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))["iss"]
+
+
+def test_issuer_changes_and_old_tokens_keep_working(reader, api, kubectl, addresses):
+    def create_token():
+        return kubectl("create", "token", "default", "--duration=1h").strip()
+
+    def review(token):
+        """The answer of each API server."""
+        servers = [api.at_server(f"https://{addresses[name]}:6443") for name in MASTERS]
+        path, body = "/apis/authentication.k8s.io/v1/tokenreviews", {"spec": {"token": token}}
+        return [
+            server.request(path, method="POST", body=body).data["status"].get("authenticated") for server in servers
+        ]
+
+    old_token = create_token()
+    assert_no_warning(reader.follow("issuer-accept"))
+    old, new = reader.variables()["masters_api_server_flags"]["service-account-issuer"]
+    assert [read_issuer(old_token), read_issuer(create_token())] == [old, old]
+    discovery = assert_no_warning(reader.follow("issuer-sign"))
+    new_token = create_token()
+    assert [read_issuer(new_token), json.loads(discovery.output.splitlines()[-1])["issuer"]] == [new, new]
+    assert review(old_token) == review(new_token) == [True] * len(MASTERS)
+
+    before = reader.variables()
+    try:
+        reader.set(masters_api_server_flags={"service-account-issuer": old})
+        preview = reader.type(f"{PLAYBOOK}site --check")
+    finally:
+        reader.write(VARIABLES, yaml.safe_dump(before))
+    assert re.search(f"service-account-issuer lacks .{new}", preview.flat_output), preview.last_lines
 
 
 def test_full_database_is_cured(reader, inventory, api, etcdctl):

@@ -9,6 +9,8 @@ The preflight judges it.
 from __future__ import annotations
 
 import contextlib
+import glob
+import ipaddress
 import json
 import os
 import pwd
@@ -41,6 +43,21 @@ UFW_SETTINGS = "/etc/ufw/ufw.conf"
 FSTAB = "/etc/fstab"
 MAX_ROUTES = 32
 
+CLOUD_SETUP = "/etc/systemd/system/*.wants/nm-cloud-setup.*"
+
+NOT_PUBLIC = (
+    "10.0.0.0/8",
+    "100.64.0.0/10",
+    "127.0.0.0/8",
+    "169.254.0.0/16",
+    "172.16.0.0/12",
+    "192.0.0.0/24",
+    "192.168.0.0/16",
+    "198.18.0.0/15",
+    "224.0.0.0/3",
+)
+"""The property C(is_global) of Python differs between its versions."""
+
 SERVICE_INTERFACE = "kube-ipvs0"
 """kube-proxy puts the address of each Service on it."""
 
@@ -51,24 +68,39 @@ def observe(*, modules: Iterable[str], folders: Mapping[str, str], new: bool) ->
     Args:
         modules: kernel modules that the host has to load.
         folders: directories that the collection uses, each with the user that needs it; empty for several users.
-        new: whether the host has no components yet. Only then is its packet filter read, which takes seconds on a large
-            cluster.
+        new: whether the host has no components yet. Only then, or with a public address, is its packet filter read.
+            That takes seconds on a large cluster.
     """
+    addresses = {str(address.ip): name for name, address in _network.list_ipv4_addresses() if name != SERVICE_INTERFACE}
+    firewall = detect_firewall(new=new)
+    public = [address for address in addresses if is_public(address)]
+    is_exposed = public and not firewall and (new or not _detect_blocking_filter())
     return {
-        "addresses": {
-            str(address.ip): name for name, address in _network.list_ipv4_addresses() if name != SERVICE_INTERFACE
-        },
+        "addresses": addresses,
         "login_address": _network.find_login_address(),
         "listeners": _list_listeners("tcp") + _list_listeners("udp"),
         "resolver": find_resolver(),
         "cni": find_cni_configuration(),
         "unloadable_modules": find_unloadable_modules(modules),
-        "firewall": detect_firewall(new=new),
+        "firewall": firewall,
+        "exposed_addresses": public if is_exposed else [],
+        "has_cloud_setup": has_cloud_setup(),
         "widest_routes": parse_widest_routes(_read_text("/proc/net/route")) if new else [],
         "lacks_apparmor_parser": _lacks_apparmor_parser(),
         "glibc": _read_glibc_version(),
         "folders": {path: inspect_directory(path, user=user) for path, user in folders.items()},
     }
+
+
+def is_public(address: str) -> bool:
+    return not any(ipaddress.IPv4Address(address) in ipaddress.IPv4Network(network) for network in NOT_PUBLIC)
+
+
+def has_cloud_setup(links: str = CLOUD_SETUP) -> bool:
+    """Return whether the service or the timer of nm-cloud-setup is enabled, and the service is not masked."""
+    enabled = [link for link in glob.glob(links) if os.path.exists(link)]
+    masks = [os.path.join(os.path.dirname(link), os.pardir, "nm-cloud-setup.service") for link in enabled]
+    return any(os.path.realpath(mask) != os.devnull for mask in masks)
 
 
 def _list_listeners(protocol: str) -> list[Listener]:

@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _network, _overlaps
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
 
@@ -38,6 +38,8 @@ def observe(options: Mapping[str, Any], *, components: Collection[str]) -> Netwo
             "addresses": _network.list_ipv6_addresses(),
             "advertised": _network.find_advertised_interfaces(),
         }
+    if options["reserved"]:
+        section["overlaps"] = _overlaps.observe(options["reserved"])
     if options["virtual_address"]:
         section["virtual_address"] = observe_virtual_address(options["virtual_address"])
     if options["policies_server"]:

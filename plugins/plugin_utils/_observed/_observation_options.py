@@ -73,6 +73,9 @@ def build_change_options(topology: Topology, name: str, read_setting: SettingRea
     if "master" in host["kinds"]:
         options["objects_server"] = f"https://127.0.0.1:{topology['api']['port']}"
         options["addons"] = True
+    if "node" in host["kinds"]:
+        reserved = [*topology["network"]["pods"], *topology["network"]["services"]]
+        options["network"] = {**options.get("network", {}), "reserved": reserved}
     commands = list(COMMANDS)
     if "virtual_address" in host["kinds"]:
         commands.extend(VIRTUAL_ADDRESS)

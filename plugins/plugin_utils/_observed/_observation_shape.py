@@ -137,6 +137,7 @@ OPTIONAL_SECTIONS = {
     for name in (
         "addons",
         "apparmor_denies_signals",
+        "binary_space",
         "dns",
         "etcd_events",
         "lost_address",
@@ -144,6 +145,7 @@ OPTIONAL_SECTIONS = {
         "outdated_pods",
         "overrides",
         "runtime_damage",
+        "token_issuers",
         "trusted_cas",
     )
 }

@@ -16,7 +16,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
     _moved_hosts,
     _network_findings,
     _new_versions,
+    _overlap_findings,
     _system_checks,
+    _token_findings,
     _trial_findings,
     _upgrade,
 )
@@ -33,6 +35,8 @@ MAX_LINES = 30
 CHECKS: tuple[Check, ...] = (
     combine_host_checks(_immutable.check_identity, _fitness.check, _system_checks.check),
     _immutable.check_settings,
+    _overlap_findings.check,
+    _token_findings.check,
     _moved_hosts.check,
     combine_host_checks(
         _network_findings.check_kernel,

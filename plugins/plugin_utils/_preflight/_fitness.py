@@ -100,7 +100,8 @@ def _check_services(observation: Observation, *, kinds: Collection[str]) -> Iter
 def _check_resources(observation: Observation, *, kinds: Collection[str], free_space: int) -> Iterator[str]:
     """Check the disk space and the memory of a new host."""
     for path in ("/opt", "/var/lib"):
-        free = observation["space"][path]
+        # A second try must not be refused for the binaries of the first.
+        free = observation["space"][path] + observation.get("binary_space", {}).get(path, 0)
         if free < free_space:
             yield f"{path} has {free / GIBIBYTE:.1f} GiB free, {free_space / GIBIBYTE:.1f} GiB are needed (node_free_space)."
     memory = observation["kernel"]["memory"]

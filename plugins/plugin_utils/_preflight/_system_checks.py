@@ -58,13 +58,16 @@ def check(facts: PreflightFacts, host: Host, observation: Observation) -> Iterat
     # A restore would stop all masters and members, and then fail to start this one.
     is_required = facts.restores and not {"etcd", "master"}.isdisjoint(host["kinds"])
     yield from _check_address(host, observation, is_required=is_required)
+    yield from _check_address_is_known(host, observation)
     yield from _check_ports(_ports.list_host_ports(host, facts.topology["api"]), observation)
     yield from _check_firewall(host, observation)
+    yield from _check_exposure(host, observation)
     yield from _check_directories(host, observation)
     yield from _check_unit_overrides(host, observation, is_error=facts.applies_inventory)
     if "node" in host["kinds"]:
         yield from _check_node(host, observation, _network.PLUGINS[facts.topology["network"]["plugin"]])
         yield from _check_service_route(facts, host, observation["system"]["widest_routes"])
+        yield from _check_cloud_setup(observation["system"])
     if "containerd" in host["kinds"] and "containerd" not in observation["components"]:
         yield from _check_glibc(host, observation["system"])
 
@@ -91,6 +94,40 @@ def _check_address(host: Host, observation: Observation, *, is_required: bool = 
             f"None of its interfaces has its address {host['address']}, on which kubelet, the pod network and etcd have to listen. It has "
             f"{_addresses.format_addresses(_addresses.list_candidates(observation))}. Set node_address to one of these. Put a public address in ansible_host.",
             WARNING if had_address and not is_required else ERROR,
+        )
+
+
+def _check_address_is_known(host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+    """Refuse to give a host the default address in place of a missing one. It may keep the address that it has."""
+    if host["lacks_address"] and _identity.read_identity(observation).address != host["address"]:
+        yield PreflightFinding(
+            "Its node_address is empty, as if a dynamic inventory had answered in part, and the run does not guess an "
+            "address. Repeat it when the inventory has one, or leave this host out with --limit.",
+            ERROR,
+        )
+
+
+def _check_exposure(host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+    """Warn of a public address without a firewall. That of a cloud cannot be seen, so this is no error."""
+    if host["expects"]["own_firewall"] or _firewall.FIREWALLD in observation["unmanaged_services"]:
+        return
+    if _addresses.list_candidates(observation).keys() & observation["system"]["exposed_addresses"]:
+        yield PreflightFinding(
+            "It has a public address, and no firewall that the run can see. So the Internet may reach the ports of the "
+            "cluster, and VXLAN lets anybody send packets to pods. Turn on ufw or firewalld, and set "
+            "node_firewall_networks to the networks of your hosts. If the firewall of your cloud or your own rules "
+            "protect it, set node_firewall_networks: []. See docs/hosts.md#hosts-with-a-public-address.",
+            WARNING,
+        )
+
+
+def _check_cloud_setup(system: System) -> Iterator[PreflightFinding]:
+    """Warn of nm-cloud-setup. It does nothing outside the clouds that it is set up for, so this is no error."""
+    if system["has_cloud_setup"]:
+        yield PreflightFinding(
+            "It has nm-cloud-setup enabled, whose routing rules can break the pod network. "
+            "Run 'systemctl disable --now nm-cloud-setup.service nm-cloud-setup.timer', and reboot it.",
+            WARNING,
         )
 
 

@@ -54,6 +54,7 @@ argument_specs:
         description:
           - Networks of the hosts, such as C([192.0.2.0/24]). If a host runs firewalld or ufw, it accepts all connections from these networks and from pods.
           - If a new host or a machine of a pool runs a firewall, you have to set this variable. With C([]), your own rules have to allow these connections.
+          - C([]) also ends the warning about a public address without a firewall.
         type: list
         elements: str
       node_allow_selinux_enforcing:
@@ -145,6 +146,7 @@ argument_specs:
         description:
           - Address at which the other hosts reach this one.
           - By default C(ansible_host), if an interface of the host has that address. Otherwise the first run finds the address, and records it.
+          - If an expression without a default gives no address, or only some hosts have an empty one, a run does not set these hosts up.
         type: str
       node_zone:
         description:

@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _model,
     _plan,
     _reboot_observe,
+    _token_issuers,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _member_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
@@ -102,6 +103,8 @@ class Host(Server):
             observation["outdated_pods"] = state.get("outdated_pods", {})
         if state.get("trusted_cas"):
             observation["trusted_cas"] = state["trusted_cas"]
+        if issuers := _token_issuers.find_in_unit(state["contents"].get(_token_issuers.UNIT) or ""):
+            observation["token_issuers"] = issuers
         if lost := _lost_address.find_in_units(state["contents"], [state["address"]]):
             observation["lost_address"] = lost
         if given.get("addons") and not self.api_problem():

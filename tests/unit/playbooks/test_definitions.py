@@ -120,3 +120,14 @@ def test_master_is_left_alone_only_if_the_preview_has_nothing_for_it(built, tmp_
     cluster.variables |= variables
     found, previewed = find_differences(cluster, tmp_path)
     assert (bool(found["m1"]), "m1" in previewed) == (differs, differs), found
+
+
+def test_tokens_of_issuers_that_an_earlier_version_has_joined_stay_valid(built, tmp_path):
+    cluster = built.copy(tmp_path / "cluster")
+    for issuers in ("https://a,https://b", ["https://a", "https://b"]):
+        cluster.variables["masters_api_server_flags"] = {"service-account-issuer": issuers}
+        run = cluster.playbook("site", "--limit=m1").ok()
+    [unit] = list_sent_units(run, "kube-apiserver")
+    assert re.findall(r"account-issuer=(\S+)", unit) == ["https://a", "https://b", "https://a,https://b"]
+    assert "service-account-issuer lacks" not in run.output
+    assert list_sent_units(cluster.playbook("site", "--limit=m1").ok(), "kube-apiserver") == []

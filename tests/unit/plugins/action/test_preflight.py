@@ -30,7 +30,7 @@ REQUIREMENTS = {
     "firewall_configured": False,
     "allows_selinux": False,
 }
-HOST = {"address": "192.0.2.1", "requirements": REQUIREMENTS, "expects": observations.EXPECTS}
+HOST = {"address": "192.0.2.1", "lacks_address": False, "requirements": REQUIREMENTS, "expects": observations.EXPECTS}
 DEFAULT = _version.DEFAULT_VERSIONS["1.37"].kubernetes
 TOPOLOGY: dict[str, Any] = {
     "run": "7",

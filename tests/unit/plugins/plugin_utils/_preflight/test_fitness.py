@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.modules import host_facts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 
 GIB = 1 << 30
@@ -212,3 +213,15 @@ def test_firewalld_is_accepted_with_a_setting() -> None:
 def test_cgroup_v1_is_allowed_without_pods_or_if_accepted() -> None:
     assert problems(OLD_CGROUPS, kinds=("etcd_spare",)) == []
     assert problems(OLD_CGROUPS, cgroup_v1=True) == []
+
+
+def test_binaries_of_a_first_try_count_as_free_space(tmp_path) -> None:
+    binary, image = tmp_path / "programs/kubernetes/kubelet", tmp_path / "pause.tar"
+    binary.parent.mkdir(parents=True)
+    binary.write_bytes(b"1234")
+    image.write_bytes(b"56")
+    used = host_facts._measure_binaries(str(tmp_path / "programs"), [str(binary), str(image)], [str(tmp_path), "/proc"])
+    assert used == {str(tmp_path): 6, "/proc": 0}
+    space = dict.fromkeys(("/opt", "/var/lib"), 3.5 * GIB)
+    assert len(problems(fit_host_except(space=space))) == 2
+    assert problems(fit_host_except(space=space, binary_space=dict.fromkeys(space, 0.5 * GIB))) == []

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import ipaddress
+
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _system
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _network, _system
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _system_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
@@ -22,11 +24,20 @@ RUNNING = observations.built_as(
 
 
 def findings(
-    system, *, observed=None, configured=False, kinds=tuple(KINDS), plugin="flannel", restores=False, **expects
+    system,
+    *,
+    observed=None,
+    configured=False,
+    kinds=tuple(KINDS),
+    plugin="flannel",
+    restores=False,
+    lacks_address=False,
+    **expects,
 ):
     host = {
         "kinds": kinds,
         "address": ADDRESS,
+        "lacks_address": lacks_address,
         "requirements": {"firewall_configured": configured, "allows_selinux": True},
         "expects": {**observations.EXPECTS, **expects},
     }
@@ -168,3 +179,50 @@ def test_new_node_needs_a_route_to_services(rows, kinds, warns):
 def test_restore_needs_the_addresses_of_masters_and_members(kinds, severity):
     (finding,) = findings(observations.system("192.0.2.101"), observed=RUNNING, kinds=kinds, restores=True)
     assert finding.severity is severity
+
+
+@pytest.mark.parametrize(
+    ("interface", "arguments", "is_reported"),
+    [
+        pytest.param("eth1", {}, True, id="new"),
+        pytest.param("eth1", {"observed": RUNNING}, True, id="running"),
+        pytest.param("eth1", {"configured": True}, True, id="networks for a firewall that is off"),
+        pytest.param("eth1", {"configured": True, "own_firewall": True}, False, id="firewall of the cloud"),
+        pytest.param("eth1", {"observed": {"unmanaged_services": ["firewalld"]}}, False, id="firewalld"),
+        pytest.param("cni0", {}, False, id="pod network"),
+    ],
+)
+def test_public_address_without_a_firewall(interface, arguments, is_reported):
+    system = {"addresses": {ADDRESS: "eth0", "203.0.113.5": interface}, "exposed_addresses": ["203.0.113.5"]}
+    assert [one.severity for one in findings(system, **arguments)] == ([WARNING] if is_reported else [])
+
+
+@pytest.mark.parametrize("is_new", [True, False])
+@pytest.mark.parametrize(("rules", "expected"), [("-P INPUT ACCEPT", ["203.0.113.5"]), ("-P INPUT DROP", [])])
+def test_host_tells_its_public_addresses_unless_it_filters_packets(monkeypatch, is_new, rules, expected):
+    addresses = ("10.0.0.1", "100.64.0.1", "169.254.1.1", "172.31.0.1", "192.168.0.1", "203.0.113.5")
+    interfaces = [("eth0", ipaddress.IPv4Interface(address)) for address in addresses]
+    monkeypatch.setattr(_network, "list_ipv4_addresses", lambda: interfaces)
+    monkeypatch.setattr(_system, "_is_ufw_enabled", lambda: False)
+    monkeypatch.setattr(_system, "_read_command_output", lambda *_command: rules)
+    assert _system.observe(modules=[], folders={}, new=is_new)["exposed_addresses"] == expected
+
+
+def test_nm_cloud_setup_is_reported_while_it_is_enabled_and_not_masked(tmp_path):
+    def check():
+        return findings({"has_cloud_setup": _system.has_cloud_setup(f"{tmp_path}/*.wants/nm-cloud-setup.*")})
+
+    (tmp_path / "timers.target.wants").mkdir()
+    (tmp_path / "timers.target.wants/nm-cloud-setup.timer").symlink_to(tmp_path / "of-the-package")
+    assert check() == []
+    (tmp_path / "of-the-package").touch()
+    assert [one.severity for one in check()] == [WARNING]
+    (tmp_path / "nm-cloud-setup.service").symlink_to("/dev/null")
+    assert check() == []
+
+
+def test_missing_address_is_not_replaced_by_the_default():
+    moved = observations.built_as("m1", "10.0.0.1")
+    assert [one.severity for one in findings({}, lacks_address=True)] == [ERROR]
+    assert [one.severity for one in findings({}, lacks_address=True, observed=moved)] == [ERROR]
+    assert findings({}, lacks_address=True, observed=RUNNING) == []
