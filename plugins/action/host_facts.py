@@ -14,13 +14,14 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups, _host_action, _new_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups, _host_action, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trusted_cas
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values, _trusted_cas
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 
 def select_groups(observation: Observation, *, versions: Mapping[str, str], kinds: Collection[str]) -> list[str]:
@@ -104,14 +105,25 @@ class ActionModule(_host_action.HostAction):
         def read_setting(name: str) -> Any:
             if name not in task_vars:
                 return None
-            expression = name
-            if name in ("node_packages", "node_extra_packages"):
-                # Nothing can replace an extra variable, so it may be the text of a mapping.
-                expression += " | quorate.kubernetes.as_mapping"
-            return self._templar.template(_ansible.trust_as_template("{{ " + expression + " }}"))
+            value = self._evaluate_setting(name, task_vars)
+            # Nothing can replace an extra variable, so it may be the text of a mapping.
+            return _text_values.as_mapping(value) if name in ("node_packages", "node_extra_packages") else value
 
         build_options = _observation_options.PURPOSES[purpose]
         options = build_options(
             _cluster_topology.get_topology(task_vars), task_vars["inventory_hostname"], read_setting
         )
         return dict(to_plain(options))
+
+    def _evaluate_setting(self, name: str, task_vars: Mapping[str, Any]) -> Any:
+        """Return the value that a variable has in its own role. So the guards look at the directory that etcd gets."""
+        if _expressions.is_plain(task_vars[name]):
+            return task_vars[name]
+        variables = _expressions.without_defaults(task_vars, of_play=_ansible.get_play_variable_names(self))
+        try:
+            value = (
+                _expressions.Evaluator(self._templar, {**variables, name: task_vars[name]}).evaluate_setting(name).value
+            )
+        except _expressions.ExpressionError as error:
+            raise _base.Refused(f"{name} cannot be computed: {error}") from None
+        return None if value == _expressions.OMIT else value

@@ -9,6 +9,8 @@ It renders the objects of pools, and has the module manifests apply them.
 from __future__ import annotations
 
 import contextlib
+import functools
+import os
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -22,6 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
     _placeholders,
     _pool_definitions,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _pool_revision, _program
@@ -105,15 +108,26 @@ class ActionModule(_base.Action):
         machine = _pool_settings.make_evaluator(self._templar, task_vars, settings)
         templates = _templates.Templates(self, dict(task_vars))
         for name in _pool_settings.list_set_variables(machine):
-            values = [machine.given()[name]]
-            if name.endswith("_template"):
+            paths = []
+            if name.endswith(("_template", "_templates")):
                 with contextlib.suppress(_expressions.ExpressionError):
-                    values.append(templates.source(machine.evaluate_for_roles(name)))
-            if _placeholders.depends_on_identity(values, machine.given()):
+                    paths = list(_jinja.list_texts(machine.evaluate_for_roles(name)))
+            values = [machine.given()[name], *map(templates.source, paths)]
+            read_template = functools.partial(_read_included, templates, beside=paths)
+            if _placeholders.depends_on_identity(values, machine.given(), read_template=read_template):
                 self._display.warning(
                     f"{name} depends on the name or the address of a host. The machines of the pool {pool} "
                     f"all get its value for a placeholder. Give it a fixed value in settings of the pool."
                 )
+
+
+def _read_included(templates: _templates.Templates, name: str, *, beside: Sequence[str]) -> str | None:
+    """Return the text of a template that one of these includes. Those of the collection are tested, so they count as empty."""
+    for directory in [*map(os.path.dirname, beside), "", str(_templates.ROLES)]:
+        path = os.path.join(directory, name)
+        if templates.has(path):
+            return "" if templates.is_own(path) else templates.source(path)
+    return None
 
 
 def _record_tokens(topology: Topology, *, former: Sequence[str]) -> None:

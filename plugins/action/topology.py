@@ -463,7 +463,11 @@ class ActionModule(_base.LocalAction):
         if state.playbook.name:
             _run_folder.write(_version_reach.GAPS, reach.describe_gaps(upgrades=state.playbook.upgrades))
         _run_plan.save(_decide.begin_plan(topology, state.groups, state.playbook))
-        return {"topology": topology, "converted": _list_variables_to_convert(state)}
+        return {
+            "topology": topology,
+            "converted": _list_variables_to_convert(state),
+            "play_variables": sorted(_ansible.get_play_variable_names(self)),
+        }
 
 
 def _list_cluster_hosts(groups: Mapping[str, list[str]]) -> list[str]:

@@ -26,6 +26,12 @@ options:
       - The cluster topology. Some defaults are computed from it.
     type: dict
     required: true
+  play_variables:
+    description:
+      - The names of the variables that the play sets. Their values do not tell them from the defaults of a role.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -58,7 +64,8 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         topology: Topology = self.get_option("topology")
         directory = topology["inventory_directory"]
-        context = {**(variables or {}), "cluster_topology": topology, "inventory_dir": directory}
+        given = _expressions.without_defaults(variables or {}, of_play=self.get_option("play_variables"))
+        context = {**given, "cluster_topology": topology, "inventory_dir": directory}
         evaluator = _expressions.Evaluator(self._templar, context)
         try:
             return [directory if name == "inventory_dir" else evaluator.evaluate_for_roles(str(name)) for name in terms]

@@ -93,7 +93,7 @@ options:
             required: true
           content:
             description:
-              - Content of the file.
+              - Content of the file. A mapping or a list is written as JSON.
               - Exactly one of O(components[].files[].content), O(components[].files[].template) and O(components[].files[].secret) is needed.
             type: str
           template:

@@ -147,6 +147,11 @@ converted:
   returned: success
   type: dict
   sample: {m1: [masters_admission_plugins]}
+play_variables:
+  description: Internal. The names of the variables that the play sets, for P(quorate.kubernetes.variable#lookup).
+  returned: success
+  type: list
+  elements: str
 topology:
   description: The topology. C(plugins/plugin_utils/_cluster_topology.py) has all its fields.
   returned: success

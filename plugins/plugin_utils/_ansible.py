@@ -19,6 +19,7 @@ from typing import Any
 from ansible import constants, context, template
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible.utils import unsafe_proxy
 
 
 def get_raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
@@ -253,6 +254,20 @@ def copy_templar(templar: Any, **settings: Any) -> Any:
     return copy
 
 
+def render_file(templar: Any, text: str) -> str:
+    """Render the text of a template as M(ansible.builtin.template) does."""
+    if not hasattr(templar, "evaluate_expression"):
+        # In ansible-core 2.18, the method template would turn JSON into a mapping.
+        return str(templar.do_template(text, escape_backslashes=False))
+    result = templar.template(trust_as_template(text), escape_backslashes=False)
+    return "" if result is None else str(result)
+
+
+def mark_as_literal(value: Any) -> Any:
+    """Keep Ansible from evaluating plain data as a variable. Since ansible-core 2.19, it evaluates only trusted texts."""
+    return value if hasattr(template, "trust_as_template") else unsafe_proxy.wrap_var(value)
+
+
 def get_result_host(result: Any) -> str:
     """Return the name of the host of a result that a callback gets.
 
@@ -319,6 +334,34 @@ class LazyMapping(Mapping[str, Any]):
     """A mapping for variables, of which Ansible reads only the keys that an expression names. ansible-core 2.18 would copy any other."""
 
     __UNSAFE__ = False
+
+
+class _HostVariables(LazyMapping):
+    """The variable C(hostvars), in which one more host can be looked up."""
+
+    def __init__(self, hostvars: Mapping[str, Any], name: str) -> None:
+        self._hostvars = hostvars
+        self._name = name
+
+    def __getitem__(self, name: str) -> Any:
+        return {} if name == self._name and name not in self._hostvars else self._hostvars[name]
+
+    def __contains__(self, name: object) -> bool:
+        return name in self._hostvars
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._hostvars)
+
+    def __len__(self) -> int:
+        return len(self._hostvars)
+
+
+def allow_unknown_host(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
+    """Return C(hostvars) for the expressions of a host that the inventory lacks.
+
+    In ansible-core 2.18, the lookup C(vars) would fail for such a host, instead of returning its C(default).
+    """
+    return hostvars if hasattr(template, "trust_as_template") else _HostVariables(hostvars, name)
 
 
 def trust_as_template(text: str) -> str:

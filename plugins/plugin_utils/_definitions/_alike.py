@@ -31,6 +31,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
     _binaries,
     _certificate_plan,
     _component_definitions,
+    _in_roles,
     _stand_in,
     _views,
 )
@@ -39,7 +40,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _au
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _host_plans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _visible_roles
 
 # YAML and systemd need no quotes for them, as for ordinary names and addresses.
 PLACEHOLDERS: Mapping[Literal["name", "address", "address_ipv6"], str] = {
@@ -116,28 +117,40 @@ def _group_by_settings(
     topology = _cluster_topology.get_topology(task_vars)
     hostvars = task_vars["hostvars"]
     play_variables = {name: task_vars[name] for name in _ansible.get_play_variable_names(action) if name in task_vars}
+    unknown = _stand_in.build_unknown_variables(_list_task_variables(task_vars))
+    search_path = _stand_in.build_magic_variables(task_vars)["ansible_search_path"]
     # The settings of all roles count, because the roles of a worker read some of others.
     # A passphrase may be costly to look up.
     setting_names = {
         name
         for name in _expressions.load_declared_variables().specs
-        if not _reader.IN_TOPOLOGY.fullmatch(name) and "passphrase" not in name
+        if not _visible_roles.IN_TOPOLOGY.fullmatch(name) and "passphrase" not in name
     }
     groups: dict[str, list[Worker]] = {}
     for name, observation in _observation.get_for_hosts(hosts, hostvars, run=topology["run"]).items():
         if not _is_at_rest(observation):
             continue
         variables = {**_ansible.get_raw_variables(hostvars, name), **play_variables, "hostvars": hostvars}
-        evaluator = _expressions.Evaluator(action._templar, variables)
+        asked = _views.PartialMapping({})
+        context = {**unknown, _stand_in.UNKNOWN: asked, "ansible_search_path": search_path, **variables}
+        evaluator = _expressions.Evaluator(action._templar, context)
         raw_settings = {setting: variables[setting] for setting in setting_names.intersection(variables)}
         try:
             settings = _serialize_settings(evaluator, raw_settings)
         except _expressions.ExpressionError:
             continue
-        if _expressions.is_plain(settings) and _expressions.OMIT not in settings:
+        is_known = not any(_views.find_missing_keys(asked, name=_stand_in.UNKNOWN))
+        if is_known and _expressions.is_plain(settings) and _expressions.OMIT not in settings:
             worker = Worker(name, topology["hosts"][name], observation, tuple(variables))
             groups.setdefault(settings, []).append(worker)
     return groups
+
+
+def _list_task_variables(task_vars: Mapping[str, Any]) -> set[str]:
+    """Return the variables that a host has only in a task, such as C(ansible_play_hosts)."""
+    of_host = _ansible.get_raw_variables(task_vars["hostvars"], task_vars["inventory_hostname"])
+    names = {*task_vars, "ansible_role_name", "role_name", "role_path"}
+    return names.difference(of_host, _expressions.load_all_role_variables())
 
 
 def _group_by_answers(workers: Iterable[Worker], questions: Collection[_views.Question]) -> dict[str, list[Worker]]:
@@ -187,7 +200,7 @@ def build_stand_in(
         "cluster_topology": _views.PartialMapping(shared_topology),
     }
     evaluator = _expressions.Evaluator(action._templar, variables)
-    return _stand_in.StandIn(action, evaluator.as_in_roles(()), templates=OwnTemplates)
+    return _stand_in.StandIn(action, evaluator.given(), overriding=unknown_names, templates=OwnTemplates)
 
 
 def _is_at_rest(observation: Observation) -> bool:
@@ -199,11 +212,11 @@ def _is_at_rest(observation: Observation) -> bool:
 def _serialize_settings(evaluator: _expressions.Evaluator, raw_settings: Mapping[str, Any]) -> str:
     settings = {}
     for name, value in sorted(raw_settings.items()):
-        settings[name] = value if _expressions.is_plain(value) else evaluator.evaluate(value).value
+        settings[name] = value if _expressions.is_plain(value) else evaluator.evaluate_setting(name).value
     return json.dumps(to_plain(settings))
 
 
-class OwnTemplates(_templates.Templates):
+class OwnTemplates(_in_roles.RoleTemplates):
     """Refuses the templates of users, which may read any variable or fact of a host."""
 
     def text(self, name: str) -> str:

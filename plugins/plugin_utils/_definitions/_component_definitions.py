@@ -6,12 +6,14 @@
 from __future__ import annotations
 
 import hashlib
+import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File as ObservedFile
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _unit_protection
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
 
@@ -32,7 +34,13 @@ def parse(
 
 def render_files(entries: Iterable[Mapping[str, Any]], templates: _templates.Templates) -> list[dict[str, Any]]:
     """Return the definitions of some files, with their content in place of their templates."""
-    return [_render_template(entry, "template", "content", templates) for entry in entries]
+    files = [_render_template(entry, "template", "content", templates) for entry in entries]
+    for file in files:
+        for key in ("content", "secret"):
+            # As M(ansible.builtin.copy) does. ansible-core 2.18 also makes data of JSON that an expression returns.
+            if isinstance(file.get(key), (Mapping, list)):
+                file[key] = json.dumps(to_plain(file[key]))
+    return files
 
 
 def find_differing_files(

@@ -20,6 +20,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _references
 
 with contextlib.suppress(ImportError):  # _x509.py reports it.
     from cryptography.fernet import Fernet, InvalidToken
@@ -30,8 +31,27 @@ _KEY = base64.urlsafe_b64encode(secrets.token_bytes(32))
 The processes of the tasks inherit it from that of Ansible. One that did not would evaluate the definition again.
 """
 
-NOT_COMPARED = frozenset({"ansible_facts", "ansible_search_path", "hostvars", "vars"})
-"""Variables that differ in each task, although the definition does not."""
+NOT_COMPARED = frozenset({"ansible_facts", "ansible_search_path", "host_observation", "hostvars", "vars"})
+"""Variables that differ in each task, although what the roles define does not."""
+
+
+def find_inputs(variables: Mapping[str, Any], *, own_texts: list[str], other_texts: list[str]) -> set[str] | None:
+    """Return the variables that some texts of the collection and of the user may have read.
+
+    Return None if that is unknown, or if a change of one would not be noticed. Such a part must not be stored.
+    """
+    variables = {**_expressions.load_all_role_variables(), **variables}
+    inputs: set[str] = set()
+    pending: list[tuple[Any, bool]] = [(own_texts, True), (other_texts, False)]
+    while pending:
+        value, is_own = pending.pop()
+        names = _references.list_words(value) if is_own else _references.list_names(value)
+        if names is None or not (is_own or NOT_COMPARED.isdisjoint(names)):
+            return None
+        values = {name: variables.get(name) for name in names - inputs - _references.WITHOUT_EXPRESSIONS}
+        pending += [(value, _expressions.is_of_role(name, value)) for name, value in values.items()]
+        inputs |= names
+    return inputs
 
 
 def save(part: str, arguments: Mapping[str, Any], *, variables: Mapping[str, Any], inputs: Iterable[str]) -> None:

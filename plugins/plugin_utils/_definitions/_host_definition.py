@@ -13,7 +13,6 @@ import importlib
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
@@ -21,9 +20,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
     _component_definitions,
     _definition_store,
+    _in_roles,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _references, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
+    _expressions,
+    _templates,
+    _visible_roles,
+)
 
 HOOKS_AROUND_THE_RUN = frozenset({"before_run", "after_run", "before_upgrade", "after_upgrade"})
 """Any other hook runs between two tasks that read a definition, and may change a file or a host that it comes from."""
@@ -34,13 +37,13 @@ class Part:
     """A part of the definition of a host.
 
     Attributes:
-        role: the role that defines it.
+        roles: the role that defines it, and then the other roles whose variables it has.
         variable: its variable with the arguments of C(module).
         module: the module that compares it with the host.
         etcd_instance: see roles/etcd/vars/main/instances.yml.
     """
 
-    role: str
+    roles: tuple[str, ...]
     variable: str
     module: str = "component_plan"
     etcd_instance: str = "objects"
@@ -51,13 +54,13 @@ class Part:
 
 
 PARTS = {
-    "binaries": Part("artifacts", "__artifacts_definition", module="artifacts"),
-    "certificates": Part("pki", "__pki_definition", module="certificates"),
-    "etcd": Part("etcd", "__etcd_definition"),
-    "events": Part("etcd", "__etcd_events_definition", etcd_instance="events"),
-    "options": Part("etcd", "__etcd_options_definition"),
-    "control_plane": Part("masters", "__masters_definition"),
-    "node": Part("workers", "__workers_definition"),
+    "binaries": Part(("artifacts",), "__artifacts_definition", module="artifacts"),
+    "certificates": Part(("pki",), "__pki_definition", module="certificates"),
+    "etcd": Part(("etcd",), "__etcd_definition"),
+    "events": Part(("etcd",), "__etcd_events_definition", etcd_instance="events"),
+    "options": Part(_visible_roles.ETCD_OPTIONS, "__etcd_options_definition"),
+    "control_plane": Part(("masters",), "__masters_definition"),
+    "node": Part(_visible_roles.NODE, "__workers_definition"),
 }
 
 MODULES = ("artifacts", "certificates", "component_plan", "components")
@@ -77,8 +80,10 @@ class PartDefinition:
     def __init__(self, action: ActionBase, task_vars: Mapping[str, Any], name: str) -> None:
         self._action = action
         self._name = name
-        self._variables = _build_variables(PARTS[name], task_vars)
-        self._unsaved: tuple[dict[str, Any], list[str]] | None = None
+        self._variables = _build_variables(action, PARTS[name], task_vars)
+        self._expression = _ansible.trust_as_template(f"{{{{ {PARTS[name].variable} }}}}")
+        self._templates = _in_roles.RoleTemplates(action, self._variables)
+        self._unsaved: dict[str, Any] | None = None
 
     def get_arguments(self) -> dict[str, Any]:
         """Return the part as plain data, with rendered templates. It is evaluated unless an earlier task has saved it."""
@@ -86,73 +91,41 @@ class PartDefinition:
         if saved is not None:
             return saved
         self._unsaved = self._evaluate()
-        return self._unsaved[0]
+        return self._unsaved
 
     def save(self) -> None:
         """Keep the part for later tasks."""
         hooks = _cluster_topology.get_topology(self._variables).get("hooks", {})
         # The preview comes before the installation of packages and certificates, on which components depend.
         is_preview = _journal.get_phase(self._variables) == _journal.PREVIEW
-        if self._unsaved and HOOKS_AROUND_THE_RUN.issuperset(hooks) and not is_preview:
-            arguments, texts = self._unsaved
-            inputs = _references.count_uses(texts, self._variables)
-            _definition_store.save(self._name, arguments, variables=self._variables, inputs=inputs)
-
-    def _evaluate(self) -> tuple[dict[str, Any], list[str]]:
-        """Return the arguments, and the expression and templates that they come from."""
-        part = PARTS[self._name]
-        expression = _ansible.trust_as_template(f"{{{{ {part.variable} }}}}")
-        templar = self._action._templar
-        of_roles = _expressions.load_all_role_variables()
-        variables = _references.without_unused(self._variables, expression, optional=of_roles)
-        # A copy of the templar would look for each filter again.
-        variables_of_the_task = templar.available_variables
-        templar.available_variables = variables
-        try:
-            _evaluate_reused_variables(templar, variables, expression)
-            arguments = to_plain(templar.template(expression))
-        finally:
-            templar.available_variables = variables_of_the_task
-        if not part.has_components:
-            return arguments, [expression]
-        templates = _templates.Templates(
-            self._action, self._variables | variables, search_path=variables["ansible_search_path"], optional=of_roles
+        if not self._unsaved or not HOOKS_AROUND_THE_RUN.issuperset(hooks) or is_preview:
+            return
+        inputs = _definition_store.find_inputs(
+            self._variables,
+            own_texts=[self._expression, *self._templates.own_sources],
+            other_texts=self._templates.other_sources,
         )
-        arguments["components"], _components = _component_definitions.parse(arguments["components"], templates)
-        arguments["files"] = _component_definitions.render_files(arguments.get("files", ()), templates)
-        return arguments, [expression, *templates.rendered_sources]
+        if inputs is not None:
+            _definition_store.save(self._name, self._unsaved, variables=self._variables, inputs=inputs)
+
+    def _evaluate(self) -> dict[str, Any]:
+        arguments: dict[str, Any] = _in_roles.evaluate(self._action._templar, self._expression, self._variables)
+        if PARTS[self._name].has_components:
+            arguments["components"], _parsed = _component_definitions.parse(arguments["components"], self._templates)
+            arguments["files"] = _component_definitions.render_files(arguments.get("files", ()), self._templates)
+        return arguments
 
 
-def _build_variables(part: Part, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the variables of a task, with those of all roles at the precedence that Ansible gives them."""
-    overridden = _ansible.get_extra_variable_names(task_vars["hostvars"])
-    internal = {name: value for name, value in _expressions.load_internal_variables().items() if name not in overridden}
-    role_path = str(_templates.ROLES / part.role)
+def _build_variables(action: ActionBase, part: Part, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the variables that a task of the roles of a part would have, whatever roles this task is in."""
+    given = _expressions.without_defaults(
+        task_vars, of_play=_ansible.get_play_variable_names(action), keep=_expressions.load_role_variables(*part.roles)
+    )
+    extra = _ansible.get_extra_variable_names(task_vars["hostvars"])
+    role_path = str(_templates.ROLES / part.roles[0])
     return {
-        **_expressions.load_all_role_variables(),
-        **task_vars,
-        **internal,
+        **_in_roles.add_role_variables(given, part.roles, extra=extra),
         "__etcd_instance": part.etcd_instance,
         "ansible_search_path": [role_path, *task_vars["ansible_search_path"]],
         "role_path": role_path,
     }
-
-
-def _evaluate_reused_variables(templar: Any, variables: dict[str, Any], expression: str) -> None:
-    """Replace the variables of roles that an expression needs several times by their values.
-
-    Ansible would evaluate them again at each use.
-    """
-    role_variables = _expressions.load_all_role_variables()
-    for name, uses in _references.count_uses([expression], variables).items():
-        text = variables.get(name)
-        if uses == 1 or name not in role_variables or not isinstance(text, str) or _expressions.is_plain(text):
-            continue
-        try:
-            value = templar.template(text)
-        except (AnsibleError, RecursionError):
-            # This host may not need it. If it does, the expression fails with the same error.
-            continue
-        # ansible-core 2.18 would evaluate a value that looks like an expression.
-        if _expressions.is_plain(value):
-            variables[name] = value

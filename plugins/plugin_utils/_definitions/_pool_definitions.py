@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._component_tabl
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import DefinitionContent
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
     _binaries,
     _component_definitions,
@@ -27,7 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _pool_settings, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _pool_settings
 
 SYSTEM = """{
     'allows_selinux': node_allow_selinux_enforcing | bool,
@@ -62,7 +62,8 @@ class PoolRenderer:
 
     def render(self, settings: Mapping[str, Any], *, certificate_days: int) -> DefinitionContent:
         """Return everything that an agent needs, as plain data."""
-        machine = _stand_in.StandIn(self._action, self._build_variables(settings), templates=_templates.Templates)
+        extra = _ansible.get_extra_variable_names(self._task_vars["hostvars"])
+        machine = _stand_in.StandIn(self._action, self._build_variables(settings), overriding=extra)
         api = self._topology["api"]
         try:
             components = machine.render_components()
@@ -151,7 +152,9 @@ class PoolRenderer:
             "ansible_facts": {_observation.FACT: PartialMapping(observation)},
         }
         machine = _pool_settings.make_evaluator(self._action._templar, self._task_vars, {**variables, **facts})
-        return machine.as_in_roles(_pool_settings.list_set_variables(machine))
+        return machine.convert(
+            {*_pool_settings.list_set_variables(machine), *_pool_settings.list_replaced_variables(evaluator)}
+        )
 
     def _resolve_binaries(self, arguments: Mapping[str, Any], architecture: str) -> dict[str, Any]:
         """Return the options of the module artifacts, with a URL and a digest for each file."""

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import contextlib
 import json
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
@@ -25,15 +25,22 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
     _certificate_plan,
     _component_definitions,
     _host_definition,
+    _in_roles,
     _views,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _references, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
+    _expressions,
+    _templates,
+    _visible_roles,
+)
 
 HOST = "quorate-mark-of-host"
 """Its name in the inventory."""
 
 ROLES_WITH_HOST_ENTRY = ("adopt", "etcd", "flannel", "log_shipper", "masters", "monitoring", "pki", "workers")
 """Each of these roles has the variable C(__ROLE_self), which is the entry of its host in the topology."""
+
+ROLES_OF_WORKERS = ("artifacts", "pki", *_visible_roles.NODE)
 
 UNKNOWN = "variables_of_the_host"
 
@@ -76,19 +83,28 @@ def _bind_host_entries(variables: Mapping[str, Any]) -> dict[str, Any]:
 
 
 class StandIn:
-    """Evaluates what the roles want of a worker. C(variables) are all that a task of the roles would have."""
+    """Evaluates what the roles want of a worker.
+
+    C(variables) are those of the host. Those named in C(overriding) win over the internal ones of the roles.
+    """
 
     def __init__(
-        self, action: ActionBase, variables: Mapping[str, Any], *, templates: type[_templates.Templates]
+        self,
+        action: ActionBase,
+        variables: Mapping[str, Any],
+        *,
+        overriding: Collection[str],
+        templates: type[_in_roles.RoleTemplates] = _in_roles.RoleTemplates,
     ) -> None:
         # The passphrase may be costly to look up, and only signing needs it.
-        self._variables = {**variables, **_bind_host_entries(variables), "pki_passphrase": ""}
+        self._variables = {**variables, "pki_passphrase": ""}
+        self._overriding = overriding
         self._templar = action._templar
-        self._templates = templates(action, self._variables, optional=_expressions.load_all_role_variables())
+        self._templates = templates(action, self._add_role_variables(_visible_roles.NODE))
 
     def render_components(self) -> list[dict[str, Any]]:
         """Return the components of the worker, with rendered templates."""
-        entries = self.evaluate(_host_definition.PARTS["node"].variable)["components"]
+        entries = self.evaluate(_host_definition.PARTS["node"].variable, roles=_visible_roles.NODE)["components"]
         with self._refuse_unknown_values():
             rendered, _components = _component_definitions.parse(entries, self._templates)
         return rendered
@@ -101,17 +117,19 @@ class StandIn:
         """Return the arguments that the role artifacts gives its module."""
         return self._evaluate_arguments("binaries", artifacts.ARGUMENT_SPEC)
 
-    def evaluate(self, expression: str) -> Any:
-        """Return the value of a Jinja expression, which is given without braces."""
+    def evaluate(self, expression: str, *, roles: tuple[str, ...] = ROLES_OF_WORKERS) -> Any:
+        """Return the value that a Jinja expression has in some roles. It is given without braces."""
         template = _ansible.trust_as_template(f"{{{{ {expression} }}}}")
-        variables = _references.without_unused(
-            self._variables, template, optional=_expressions.load_all_role_variables()
-        )
         with self._refuse_unknown_values():
-            return _expressions.Evaluator(self._templar, variables).evaluate(template).value
+            return _expressions.Evaluator(self._templar, self._add_role_variables(roles)).evaluate(template).value
 
-    def _evaluate_arguments(self, part: str, specification: Mapping[str, Any]) -> dict[str, Any]:
-        values = self.evaluate(_host_definition.PARTS[part].variable)
+    def _add_role_variables(self, roles: tuple[str, ...]) -> dict[str, Any]:
+        variables = _in_roles.add_role_variables(self._variables, roles, extra=self._overriding)
+        return {**variables, **_bind_host_entries(variables)}
+
+    def _evaluate_arguments(self, name: str, specification: Mapping[str, Any]) -> dict[str, Any]:
+        part = _host_definition.PARTS[name]
+        values = self.evaluate(part.variable, roles=part.roles)
         result = ArgumentSpecValidator(dict(specification)).validate(values)
         if result.error_messages:
             raise _component_definitions.DefinitionError(result.error_messages[0])

@@ -26,7 +26,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
+    _expressions,
+    _value_checks,
+    _visible_roles,
+)
 
 MACHINE_VARIABLE = re.compile(
     rf"(artifacts|container_runtime|load_balancer|log_shipper|node|workers|{'|'.join(_network.PLUGINS)})_\w+"
@@ -57,6 +61,7 @@ def make_evaluator(templar: Any, task_vars: Mapping[str, Any], own: Mapping[str,
     hostvars = task_vars["hostvars"]
     common = _ansible.get_raw_variables(hostvars, "localhost")
     extra = {name: common[name] for name in _ansible.get_extra_variable_names(hostvars) if name in common}
+    hostvars = _ansible.allow_unknown_host(hostvars, own.get("inventory_hostname", ""))
     return _expressions.Evaluator(templar, {**common, "hostvars": hostvars, **own, **extra})
 
 
@@ -184,13 +189,24 @@ def list_set_variables(machine: _expressions.Evaluator) -> list[str]:
     ]
 
 
+def list_replaced_variables(machine: _expressions.Evaluator) -> list[str]:
+    """Return the settings whose value depends on the defaults that a task has. The role cluster replaces these on hosts."""
+    names = []
+    for name in _expressions.list_expression_settings(machine.given()):
+        with contextlib.suppress(_expressions.ExpressionError):
+            result = machine.examine_setting(name)
+            if (result.differs or result.varies) and not _visible_roles.IN_TOPOLOGY.fullmatch(name):
+                names.append(name)
+    return names
+
+
 def _evaluate_variables(machine: _expressions.Evaluator) -> tuple[dict[str, Any], dict[str, str]]:
     """Return the values of a machine's variables that are not empty, and why others cannot be computed."""
     values = {}
     errors = {}
     for name in list_set_variables(machine):
         try:
-            value = machine.evaluate(machine.given()[name]).value
+            value = machine.evaluate_setting(name).value
         except _expressions.ExpressionError as error:
             if not any(fact in str(error) for fact in ("cluster_topology", "host_observation")):
                 errors[name] = str(error)

@@ -31,6 +31,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
     _shadowing_facts,
     _ungathered_facts,
     _value_checks,
+    _visible_roles,
 )
 
 CLUSTER_PREFIX = "cluster_"  # variables of this prefix have one value for the whole cluster
@@ -42,11 +43,6 @@ LATER_FACTS = ("cluster_topology", "host_observation")
 
 # An error of such an expression names a file or an environment variable, and no secret.
 ONLY_A_LOOKUP = re.compile(r"""\{\{ *lookup\(['"](ansible\.builtin\.)?(file|env)['"][^{}]*\}\}\s*""")
-
-# Roles read these variables only from the topology.
-IN_TOPOLOGY = re.compile(
-    r"cluster_\w+|node_(address|address_ipv6|ignores_network_policy|name|labels|taints|zone|region|metrics|logs)"
-)
 
 # Playbooks set these for some of their tasks. A converted value would win over that.
 SET_BY_PLAYBOOKS = ("artifacts_state", "etcd_restore_path", "pki_renew_before_days", "upgrade_minor")
@@ -334,7 +330,7 @@ class InventoryReader:
         """
         for name, result in host.results.items():
             is_empty = name not in host.given
-            if IN_TOPOLOGY.fullmatch(name) or not (is_empty or name in values):
+            if _visible_roles.IN_TOPOLOGY.fullmatch(name) or not (is_empty or name in values):
                 continue
             spec = self._known.specs[name]
             is_usable = is_empty or self._is_usable(name, result.value, values[name])
@@ -343,7 +339,7 @@ class InventoryReader:
             )
             if is_replaceable:
                 is_text = isinstance(result.value, str) and spec.get("type") in ("list", "dict", "bool")
-                if is_empty or is_text or result.differs or not is_usable:
+                if is_empty or is_text or result.differs or result.varies or not is_usable:
                     host.converted.append(name)
             elif is_empty:
                 # The filters of the roles make an empty list or mapping of it.
@@ -377,7 +373,7 @@ class InventoryReader:
             return None
         literal = inspection.literal
         try:
-            result = literal or evaluator.evaluate(raw)
+            result = literal or evaluator.examine_setting(name)
         except _expressions.ExpressionError as error:
             is_secret = bool(spec.get("no_log"))
             host.problems += _explain_failure(name, str(error), expression=raw, context=context, is_secret=is_secret)
@@ -437,7 +433,7 @@ def _explain_failure(
     """Yield why an expression has failed, and the remedy. Yield nothing if it can be computed later."""
     shown = _redact_error(reason) if is_secret and not ONLY_A_LOOKUP.fullmatch(_get_text(expression)) else reason
     if any(fact in reason for fact in LATER_FACTS):
-        if IN_TOPOLOGY.fullmatch(name):
+        if _visible_roles.IN_TOPOLOGY.fullmatch(name):
             yield (
                 f"{name} cannot be computed, because it is needed before {' and '.join(LATER_FACTS)} exist",
                 "Use other variables in it",

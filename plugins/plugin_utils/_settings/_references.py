@@ -1,67 +1,134 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: finds the variables that expressions and templates may read, without evaluating them."""
+"""Private to quorate.kubernetes: finds the variables that expressions and templates may read, without evaluating them.
+
+The text of a user goes through Jinja's parser. If its syntax does not show all that it reads, the answer is that this is
+unknown.
+"""
 
 from __future__ import annotations
 
-import collections
+import functools
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
-# Any word that is not an attribute. Jinja's parser would find fewer, but takes half as long as the evaluation.
-NAME = re.compile(r"(?<![\w.])[A-Za-z_]\w*")
+import jinja2
+from jinja2 import filters, nodes, tests
 
-# With these, a template can read variables that it does not name.
-INDIRECT_READ = re.compile(r"\b(vars|varnames|template)\b|\{%[-+]?\s*(include|import|from|extends)\b")
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
 
 WITHOUT_EXPRESSIONS = frozenset({"ansible_facts", "cluster_topology", "groups", "hostvars", "vars"})
-"""They are large, and Ansible evaluates nothing in them."""
+"""They are large, and Ansible evaluates nothing in them with the variables of the task."""
+
+# A plugin can ask Ansible for any variable. These work only with their arguments.
+KNOWN_LOOKUPS = frozenset({"env", "file", "password", "pipe", "unvault"})
+KNOWN_FILTERS_AND_TESTS = frozenset(
+    {
+        *filters.FILTERS,
+        *tests.TESTS,
+        *("b64decode", "b64encode", "basename", "bool", "combine", "comment", "dict2items", "difference", "dirname"),
+        *("expanduser", "extract", "flatten", "from_json", "from_yaml", "hash", "intersect", "items2dict", "mandatory"),
+        *("match", "quote", "regex_replace", "regex_search", "search", "split", "ternary", "to_json", "to_nice_json"),
+        *("to_nice_yaml", "to_yaml", "union", "version", "zip"),
+    }
+)
+
+# These filters call another filter or a test. The number is the position of its name among their arguments.
+CALLING_FILTERS = {"map": 0, "reject": 0, "rejectattr": 1, "select": 0, "selectattr": 1}
+
+# Any word that is not an attribute.
+_WORD = re.compile(r"(?<![\w.])[A-Za-z_]\w*")
 
 
-def count_uses(texts: Iterable[str], variables: Mapping[str, Any]) -> dict[str, int]:
-    """Count how often the texts, and the variables that they use, name each variable. It need not be defined.
+def find_reads(value: Any, variables: Mapping[str, Any]) -> set[str] | None:
+    """Return the variables that a value of a user may read, also through other variables. None if that is unknown.
 
-    A variable comes after those that it uses. The result also has words that only look like variables.
+    The variables need not be defined.
     """
-    uses: collections.Counter[str] = collections.Counter()
-    order = []
-
-    def visit(value: Any) -> None:
-        for name in _list_names(value):
-            uses[name] += 1
-            if uses[name] > 1:
-                continue
-            if name not in WITHOUT_EXPRESSIONS:
-                visit(variables.get(name))
-            order.append(name)
-
-    visit(list(texts))
-    return {name: uses[name] for name in order}
+    reads: set[str] = set()
+    pending = [value]
+    while pending:
+        names = list_names(pending.pop())
+        if names is None:
+            return None
+        pending += [variables.get(name) for name in names - reads - WITHOUT_EXPRESSIONS]
+        reads |= names
+    return reads
 
 
-def without_unused(variables: Mapping[str, Any], text: str, *, optional: Collection[str]) -> dict[str, Any]:
-    """Leave out those of the optional variables that a template cannot read.
+def list_names(value: Any) -> set[str] | None:
+    """Return the variables that the texts in a value of a user name. None if they may read others."""
+    names: set[str] = set()
+    for text in _jinja.list_texts(value):
+        found = _parse_names(str(text)) if _jinja.is_template(text) else frozenset()
+        if found is None:
+            return None
+        names |= found
+    return names
 
-    Since ansible-core 2.19, the time that each expression takes grows with the number of variables.
+
+def list_printed(text: str) -> set[str]:
+    """Return variables without which a template is certain to fail, because it prints them as they are."""
+    if not list_names(text):
+        return set()
+    template = _jinja.parse(text)
+    outputs = [statement for statement in template.body if isinstance(statement, nodes.Output)]
+    printed = {node.name for output in outputs for node in output.nodes if isinstance(node, nodes.Name)}
+    return printed.difference(node.name for node in template.find_all(nodes.Name) if node.ctx != "load")
+
+
+def list_words(value: Any) -> set[str]:
+    """Return the words in the expressions of a value of the roles. All variables that it reads are among them.
+
+    This holds only for the texts of the collection, for which the parser would take half as long as the evaluation.
     """
-    used = count_uses([text], variables)
-    values = [text, *(variables.get(name) for name in used if name not in WITHOUT_EXPRESSIONS)]
-    if any(INDIRECT_READ.search(template) for template in _list_templates(values)):
-        return dict(variables)
-    return {name: value for name, value in variables.items() if name in used or name not in optional}
+    texts = filter(_jinja.is_template, _jinja.list_texts(value))
+    return set(_WORD.findall(" ".join(texts)))
 
 
-def _list_names(value: Any) -> Iterator[str]:
-    for template in _list_templates(value):
-        yield from NAME.findall(template)
+def find_words(texts: Iterable[str], variables: Mapping[str, Any]) -> set[str]:
+    """Return the words in some texts of the roles, and in those of these variables of the roles that they use."""
+    words: set[str] = set()
+    pending: list[Any] = list(texts)
+    while pending:
+        new_words = list_words(pending.pop()) - words
+        pending += [variables[word] for word in new_words if word in variables]
+        words |= new_words
+    return words
 
 
-def _list_templates(value: Any) -> Iterator[str]:
-    if isinstance(value, str):
-        if "{{" in value or "{%" in value:
-            yield value
-    elif isinstance(value, (dict, list)):
-        for item in value.values() if isinstance(value, dict) else value:
-            yield from _list_templates(item)
+@functools.cache  # hosts share the expressions of their groups
+def _parse_names(text: str) -> frozenset[str] | None:
+    if text.startswith(_jinja.HEADER):
+        return None
+    try:
+        template = _jinja.parse(text)
+    except jinja2.TemplateSyntaxError:
+        # Ansible accepts some texts that Jinja alone refuses.
+        return None
+    if any(map(_hides_reads, template.find_all(nodes.Node))):
+        return None
+    names = [node.name for node in template.find_all(nodes.Name)]
+    known_lookups = [call for call in template.find_all(nodes.Call) if _jinja.get_lookup(call) in KNOWN_LOOKUPS]
+    if sum(name in _jinja.LOOKUP_FUNCTIONS for name in names) > len(known_lookups):
+        return None
+    return frozenset(names).difference(_jinja.LOOKUP_FUNCTIONS)
+
+
+def _hides_reads(node: nodes.Node) -> bool:
+    if isinstance(node, _jinja.INCLUDES):
+        return True
+    if isinstance(node, nodes.Name):
+        return node.name == "vars"
+    if isinstance(node, nodes.Const):
+        # Ansible evaluates such a text in the arguments of a lookup.
+        return isinstance(node.value, str) and _jinja.is_template(node.value)
+    if not isinstance(node, (nodes.Filter, nodes.Test)):
+        return False
+    name = node.name.removeprefix(_jinja.BUILTIN)
+    if name in CALLING_FILTERS and len(node.args) > CALLING_FILTERS[name]:
+        called = node.args[CALLING_FILTERS[name]]
+        name = str(called.value).removeprefix(_jinja.BUILTIN) if isinstance(called, nodes.Const) else ""
+    return name not in KNOWN_FILTERS_AND_TESTS and not name.startswith("quorate.kubernetes.")

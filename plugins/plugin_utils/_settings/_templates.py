@@ -11,7 +11,7 @@ from __future__ import annotations
 import datetime
 import os
 import pwd
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -19,7 +19,6 @@ from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _references
 
 PRIVATE_KEY = "PRIVATE KEY-----"
 
@@ -53,12 +52,15 @@ def _build_template_variables(name: str, path: str) -> dict[str, Any]:
     }
 
 
+def _is_own(path: str) -> bool:
+    return Path(path).resolve().is_relative_to(ROLES.resolve())
+
+
 class Templates:
     """Finds and renders the templates that a task names.
 
     They are searched for as M(ansible.builtin.template) does, and then in all roles of this collection. So a role can
-    apply an object that another role defines. C(search_path) replaces that of the task. A template gets
-    the variables of C(optional) only if it can read them.
+    apply an object that another role defines. C(search_path) replaces that of the task.
     """
 
     def __init__(
@@ -67,14 +69,14 @@ class Templates:
         task_vars: dict[str, Any],
         *,
         search_path: Sequence[str] = (),
-        optional: Collection[str] = (),
     ) -> None:
         self._action = action
         self._variables = task_vars
         self._search_path = search_path
-        self._optional = optional
-        self._templars: dict[str, Any] = {}
-        self.rendered_sources: list[str] = []
+        self._shared_templar: Any = None
+        self.own_sources: list[str] = []
+        """The texts of the collection's templates that were rendered."""
+        self.other_sources: list[str] = []
 
     def text(self, name: str) -> str:
         """Render a template with the variables of the task."""
@@ -84,17 +86,16 @@ class Templates:
             raise AnsibleActionFail(
                 f"{path} contains a private key, so it is not sent to a host as a template. Correct the variable that names it."
             )
-        self.rendered_sources.append(content)
-        text = _ansible.trust_as_template(content)
-        variables = {**_build_template_variables(name, path), **self._variables}
-        if self._optional:
-            variables = _references.without_unused(variables, content, optional=self._optional)
-        # Only a template that includes others needs the search path of its own directory.
-        has_includes = bool(_references.INDIRECT_READ.search(content))
-        templar = self._get_templar(os.path.dirname(path) if has_includes else str(ROLES))
-        templar.available_variables = variables
+        is_own = _is_own(path)
+        sources = self.own_sources if is_own else self.other_sources
+        sources.append(content)
+        # Each new templar looks for its filters again. Only one of its own finds the files beside a template.
+        if is_own and "{% include" not in content:
+            templar = self._shared_templar = self._shared_templar or self._create_templar(str(ROLES))
+        else:
+            templar = self._create_templar(os.path.dirname(path))
         try:
-            return str(templar.template(text, escape_backslashes=False))
+            return self._render(templar, content, {**_build_template_variables(name, path), **self._variables})
         except AnsibleError as error:
             raise AnsibleActionFail(f"The template {path} cannot be rendered: {error}") from error
 
@@ -115,18 +116,19 @@ class Templates:
 
     def is_own(self, name: str) -> bool:
         """Return whether this is a template of the collection."""
-        return Path(self._find_path(name)).resolve().is_relative_to(ROLES.resolve())
+        return _is_own(self._find_path(name))
 
-    def _get_templar(self, directory: str) -> Any:
-        """Return the templar for a directory. It is cached, because each new one would look for its filters again."""
-        if directory not in self._templars:
-            search_path = [directory]
-            for parent in self._variables.get("ansible_search_path") or []:
-                search_path += [os.path.join(parent, "templates"), parent]
-            # A template can also include another one as ROLE/templates/NAME, or by its absolute path.
-            search_path += [str(ROLES), "/"]
-            self._templars[directory] = _ansible.copy_templar(self._action._templar, searchpath=search_path)
-        return self._templars[directory]
+    def _render(self, templar: Any, text: str, variables: dict[str, Any]) -> str:
+        templar.available_variables = variables
+        return _ansible.render_file(templar, text)
+
+    def _create_templar(self, directory: str) -> Any:
+        search_path = [directory]
+        for parent in [*(self._variables.get("ansible_search_path") or []), directory]:
+            search_path += [os.path.join(parent, "templates"), parent]
+        # A template can also include another one as ROLE/templates/NAME, or by its absolute path.
+        search_path += [str(ROLES), "/"]
+        return _ansible.copy_templar(self._action._templar, searchpath=search_path)
 
     def _find_path(self, name: str) -> str:
         try:

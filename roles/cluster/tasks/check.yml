@@ -24,7 +24,8 @@
   ansible.builtin.set_fact:
     "{{ __cluster_variable }}": >-
       {{ __cluster_checked.topology if __cluster_variable == 'cluster_topology'
-      else query('quorate.kubernetes.variable', __cluster_variable, topology=__cluster_checked.topology) | first }}
+      else query('quorate.kubernetes.variable', __cluster_variable, topology=__cluster_checked.topology,
+      play_variables=__cluster_checked.play_variables) | first }}
   loop: "{{ ['cluster_topology'] + __cluster_converted.get(inventory_hostname, []) }}"
   loop_control:
     loop_var: __cluster_variable

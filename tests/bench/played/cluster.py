@@ -159,6 +159,9 @@ class Cluster:
         """C(kill_after) is a host and a number. The run is killed when so many calls have changed this host, before it gets the last answer."""
         return self._run("playbook", f"quorate.kubernetes.{name}", *arguments, kill_after=kill_after)
 
+    def own_playbook(self, path: Path, *arguments: str) -> Run:
+        return self._run("playbook", str(path), *arguments)
+
     def ping(self) -> Run:
         return self._run("adhoc", "all", "--module-name=ping")
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import copy
 import json
+import re
 import time
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
@@ -113,7 +114,9 @@ class Host(Server):
             abilities = {name: state.get("lacks", {}).get(name, "") for name in asked.get("abilities", ())}
             observation["network"] = {"abilities": abilities, "policies": state.get("policies", [])}
         if given.get("etcd_directory"):
-            disk = {"free": FREE, "snapshot": None, "sd_card": False, "elsewhere": []}
+            used = re.findall(r"--data-dir=(\S+)", state["contents"].get("/etc/systemd/system/etcd.service", ""))
+            elsewhere = [directory for directory in used if data and directory != given["etcd_directory"]]
+            disk = {"free": FREE, "snapshot": None, "sd_card": False, "elsewhere": elsewhere}
             observation["etcd"] = {
                 **disk,
                 **self._observe_member(OBJECTS),

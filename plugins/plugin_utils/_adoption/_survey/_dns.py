@@ -107,7 +107,7 @@ def _find_customisations(cluster: KubeadmCluster) -> Iterator[str]:
         yield "its Service is customised"
     if corefile == _answer.SECRET_PLACEHOLDER:
         yield "its Corefile has a secret"
-    if _expressions.EXPRESSION.search(corefile):
+    if not _expressions.is_plain(corefile):
         yield "Ansible would evaluate a part of its Corefile"
     if not (_has_plugin(corefile, "health", 8080) and _has_plugin(corefile, "ready", 8181)):
         yield "its Corefile lacks the plugin health or ready, or changes its address"

@@ -167,7 +167,7 @@ def _check_safe_to_write(setting: ImportedSetting) -> Refusal | None:
     for text in _values.iter_strings(setting.value):
         if _answer.SECRET_PLACEHOLDER in text:
             return Refusal(f"{place} would have a secret, which the survey does not write", remedy)
-        if _expressions.EXPRESSION.search(text):
+        if not _expressions.is_plain(text):
             return Refusal(f"{place} would have a text that Ansible evaluates as a template", remedy)
     return None
 

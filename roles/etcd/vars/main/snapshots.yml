@@ -18,7 +18,7 @@ __etcd_upload_script: /usr/local/lib/quorate/upload_snapshot.py
 __etcd_upload_script_text: "{{ lookup('ansible.builtin.file', 'upload_snapshot.py', rstrip=false) }}"
 __etcd_upload_config: /etc/etcd/upload.conf
 __etcd_upload_config_text: >-
-  {{ cluster_remote_member_settings | quorate.kubernetes.as_mapping
+  {{ cluster_remote_member_settings | default({}) | quorate.kubernetes.as_mapping
   | quorate.kubernetes.upload_config(path=cluster_topology.remote.path, member=inventory_hostname, keep=cluster_remote_keep | default(30)) }}
 
 __etcd_upload_wanted:

@@ -42,6 +42,15 @@ class ActionModule(ActionBase):
             "settings": [_ansible.get_setting(name) for name in ("INVENTORY_IGNORE_PATTERNS", "COLOR_OK", "NO_SUCH_SETTING")],
             "facts": sorted(_ansible.get_fact_names(task_vars["hostvars"], task_vars["inventory_hostname"])),
             "fact": _ansible.get_fact(task_vars["hostvars"], task_vars["inventory_hostname"], "x"),
+            "files": [_ansible.render_file(self._templar, text) for text in ('{"a": {{ 1 }}, "b": null}', "{# none #}")],
+            "literal": _ansible.copy_templar(self._templar, available_variables={"a": _ansible.mark_as_literal(["{{ b }}"])}).template(
+                _ansible.trust_as_template("{{ a[0] }}")
+            ),
+            "unknown": _ansible.copy_templar(
+                self._templar, available_variables={"inventory_hostname": "nobody", "hostvars": _ansible.allow_unknown_host(task_vars["hostvars"], "nobody")}
+            ).template(
+                _ansible.trust_as_template("{{ lookup('vars', 'unset', default='none') }} {{ hostvars.b.inventory_hostname }} {{ 'nobody' in hostvars }}")
+            ),
             "lazy": lazily_read(self),
             "lookup": [
                 templar.template(_ansible.trust_as_template("{{ lookup('vars', 'inventory_hostname') }}"))
@@ -204,6 +213,18 @@ def test_single_fact(seen: Any) -> None:
 
 def test_only_named_keys_of_a_lazy_mapping_are_read(seen: Any) -> None:
     assert seen["results"][0]["lazy"] == ["B", ["b"]]
+
+
+def test_rendered_file_stays_text(seen: Any) -> None:
+    assert seen["results"][0]["files"] == ['{"a": 1, "b": null}', ""]
+
+
+def test_literal_is_not_evaluated(seen: Any) -> None:
+    assert seen["results"][0]["literal"] == "{{ b }}"
+
+
+def test_lookup_works_for_a_host_that_the_inventory_lacks(seen: Any) -> None:
+    assert seen["results"][0]["unknown"] == "none b False"
 
 
 def test_lookups_get_the_variables_of_their_templar(seen: Any) -> None:

@@ -47,3 +47,21 @@ def test_definition_can_be_forgotten():
 def test_process_without_the_key_gets_nothing(monkeypatch):
     monkeypatch.setattr(_definition_store, "_KEY", Fernet.generate_key())
     assert _definition_store.load("node", VARIABLES) is None
+
+
+@pytest.mark.parametrize(
+    ("flags", "template", "read"),
+    [
+        pytest.param({"v": "{{ level }}"}, "{{ etcd_snapshot_keep }}", {"level", "etcd_snapshot_keep"}, id="known"),
+        pytest.param({"v": "{{ lookup('vars', name) }}"}, "", None, id="computed name in a variable"),
+        pytest.param({"v": "{{ hostvars.m1.level }}"}, "", None, id="another host"),
+        pytest.param({}, "{{ ansible_facts.host_observation.restarts }}", None, id="the observation"),
+        pytest.param({}, "{% include 'other.j2' %}", None, id="include"),
+        pytest.param({}, "#jinja2:variable_start_string:'<'\n< level }}", None, id="other delimiters"),
+    ],
+)
+def test_inputs_of_the_texts_of_a_user_are_known_or_nothing_is_stored(flags, template, read):
+    inputs = _definition_store.find_inputs(
+        {"workers_kubelet_flags": flags}, own_texts=["{{ workers_kubelet_flags }}"], other_texts=[template]
+    )
+    assert inputs == (read and {"workers_kubelet_flags", *read})

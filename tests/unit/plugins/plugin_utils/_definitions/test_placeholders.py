@@ -24,6 +24,15 @@ ENTRY = "cluster_topology.hosts[inventory_hostname]"
         ("__workers_self.name[:3]", True),
         ("sizes[__workers_self.name]", True),
         (f"{ENTRY}.address | regex_replace('[.]', '-')", True),
+        (f"{ENTRY}['address'].split('.')[3]", True),
+        ("cluster_topology['hosts'][inventory_hostname].get('name') | upper", True),
+        ("__workers_self.address | string | replace('.', '-')", True),
+        ("(__workers_self.name ~ '.example') | hash('sha1')", True),
+        ("[__workers_self.name] | select('match', 'big') | list", True),
+        ("lookup('file', __workers_self.name)", True),
+        (f"{ENTRY}['address'] | string", False),
+        ("'{}:80'.format(__workers_self.address)", False),
+        ("__workers_self.get('zone') | upper", False),
         (f"'node_metrics' in {ENTRY}.kinds", False),
         (f"'node:' ~ {ENTRY}.name", False),
         ("__workers_self.name | to_json", False),
@@ -42,6 +51,20 @@ def test_decision(expression, decides):
         pytest.param("{{ pods }}", True, id="through two variables"),
         pytest.param("{{ endless }}", False, id="a variable that names itself"),
         pytest.param(f"{{{{ {ENTRY}.name }}}}", False, id="the machine fills this name in"),
+        pytest.param(f"{{% set me = {ENTRY} %}}{{{{ me.address[:3] }}}}", True, id="set"),
+        pytest.param(f"{{% set me = {ENTRY} %}}{{{{ me.address }}}}{{{{ me.zone[:3] }}}}", False, id="set and copy"),
+        pytest.param("{% set a %}{{ own.address }}{% endset %}{{ a | upper }}", True, id="block"),
+        pytest.param("{% for a in [own.address] %}{{ a | upper }}{% endfor %}", True, id="loop"),
+        pytest.param("{% filter upper %}{{ own.address }}{% endfilter %}", True, id="filter of a block"),
+        pytest.param("{{ own.address.split('.') }}", True, id="address through a variable"),
+        pytest.param("{{ own.port | int }}", False, id="its other key"),
+        pytest.param("#jinja2:variable_start_string:'[%', variable_end_string:'%]'\n[% pods %]", True, id="header"),
+        pytest.param("#jinja2:variable_start_string:'[%', variable_end_string:'%]'\n{{ pods }}", False, id="as text"),
+        pytest.param("{% include 'pods.j2' %}", True, id="include"),
+        pytest.param("{% include 'plain.j2' %}", False, id="harmless include"),
+        pytest.param("{{ lookup('template', 'pods.j2') }}", True, id="lookup template"),
+        pytest.param("{{ lookup('vars', 'pods') }}", True, id="lookup vars"),
+        pytest.param("{{ lookup('vars', 'po' ~ 'ds') }}", True, id="computed name"),
         pytest.param("inventory_hostname", False, id="plain text"),
         pytest.param("{{ broken", False, id="no template"),
     ],
@@ -51,8 +74,10 @@ def test_value_of_a_user(value, depends):
         "pods": "{{ 200 if big else 110 }}",
         "big": "{{ 'big' in inventory_hostname }}",
         "endless": "{{ endless }}",
+        "own": {"address": f"{{{{ {ENTRY}.address }}}}", "port": 80},
     }
-    assert _placeholders.depends_on_identity(value, variables) is depends
+    templates = {"pods.j2": "{{ pods }}", "plain.j2": "{{ own.address }}"}
+    assert _placeholders.depends_on_identity(value, variables, read_template=templates.get) is depends
 
 
 def test_roles_of_workers_decide_nothing_by_the_name_or_the_address():
@@ -60,6 +85,8 @@ def test_roles_of_workers_decide_nothing_by_the_name_or_the_address():
     for role in ROLES_OF_WORKERS:
         sources.update(_expressions.load_role_variables(role))
         sources.update({path.name: path.read_text("utf-8") for path in _templates.ROLES.glob(f"{role}/templates/*")})
+    # Only tasks read these, and no definition.
+    del sources["__pki_timer_service"], sources["__workers_step"]
     # A long name shortens the subject of kube-proxy. Pools do not use that subject, and such a worker merely differs
     # from the stand-in, so that it is compared on its own.
     certificates = [row for rows in sources.pop("__pki_certificates").values() for row in rows]

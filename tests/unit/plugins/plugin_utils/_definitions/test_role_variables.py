@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import yaml
+
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _stand_in
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
+    _expressions,
+    _templates,
+    _visible_roles,
+)
 
 
 def test_the_stand_in_knows_each_variable_that_is_the_entry_of_the_host():
@@ -15,6 +21,12 @@ def test_the_stand_in_knows_each_variable_that_is_the_entry_of_the_host():
             if isinstance(value, str) and _jinja.parse(value) == host_entry:
                 names.add(name)
     assert names == {f"__{role}_self" for role in _stand_in.ROLES_WITH_HOST_ENTRY}
+
+
+def test_definition_of_a_node_has_the_roles_that_its_tasks_load():
+    tasks = yaml.safe_load((_templates.ROLES / "workers/tasks/definition.yml").read_text("utf-8"))
+    loaded = [task["ansible.builtin.import_role"]["name"].rpartition(".")[2] for task in tasks]
+    assert ("workers", *loaded) == _visible_roles.NODE
 
 
 def test_jinja_parses_all_variables_of_the_roles():

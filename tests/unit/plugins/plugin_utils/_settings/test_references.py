@@ -2,7 +2,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _references
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _references
 
 VARIABLES = {
     "flags": {"port": "{{ port }}", "urls": ["https://{{ address }}:{{ port }}"]},
@@ -14,25 +15,42 @@ VARIABLES = {
 }
 
 
-def test_variables_come_after_those_that_they_use():
-    uses = _references.count_uses(["{{ flags }} {{ missing.base }}"], VARIABLES)
-    known = [(name, count) for name, count in uses.items() if name != "https"]
-    assert known == [("base", 1), ("port", 2), ("address", 1), ("flags", 1), ("missing", 1)]
-
-
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
-        pytest.param("{{ port }}", {"port", "base"}, id="through another variable"),
+        pytest.param("{{ flags }} {{ missing.base }}", {"flags", "port", "base", "address", "missing"}, id="mapping"),
         pytest.param("{% if base %}{% endif %}", {"base"}, id="statement"),
         pytest.param("{{ loop }}", {"loop"}, id="itself"),
         pytest.param("the port", set(), id="plain text"),
-        pytest.param("{{ indirect }}", set(VARIABLES), id="lookup vars"),
-        pytest.param("{{ vars['ba' ~ 'se'] }}", set(VARIABLES), id="the variable vars"),
-        pytest.param("{{ lookup('template', 'own.j2') }}", set(VARIABLES), id="lookup template"),
-        pytest.param("{%- include 'own.j2' %}", set(VARIABLES), id="include"),
+        pytest.param("{{ lookup('ansible.builtin.env', address) | default('') }}", {"address"}, id="known lookup"),
+        pytest.param("{{ [base] | map('int') | select('gt', 1) }}", {"base"}, id="known filter by its name"),
     ],
 )
-def test_template_keeps_each_variable_that_it_can_read(text, expected):
-    kept = _references.without_unused({**VARIABLES, "required": 1}, text, optional=VARIABLES)
-    assert set(kept) == {*expected, "required"}
+def test_reads_that_the_syntax_shows(text, expected):
+    assert _references.find_reads(text, VARIABLES) == expected
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "{{ indirect }}",
+        "{{ vars['ba' ~ 'se'] }}",
+        "{{ lookup('template', 'own.j2') }}",
+        "{{ q('community.general.merge_variables', 'base') }}",
+        "{{ lookup('env', '{{ address }}') }}",
+        "{% set read = lookup %}{{ read('vars', 'base') }}",
+        "{{ 1 | own_filter }}",
+        "{{ [1] | map('own_filter') }}",
+        "{%- include 'own.j2' %}",
+        "{% from 'own.j2' import own with context %}",
+        "#jinja2:variable_start_string:'[%', variable_end_string:'%]'\n[% base %]",
+        "{% do base %}",
+    ],
+)
+def test_other_reads_are_unknown(text):
+    assert _references.find_reads(text, VARIABLES) is None
+
+
+def test_words_of_the_roles_include_all_their_variables():
+    for name, value in _expressions.load_all_role_variables().items():
+        assert _references.list_words(value).issuperset(_jinja.list_variables(value)), name
