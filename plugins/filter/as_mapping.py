@@ -10,7 +10,7 @@ short_description: Internal. Read a mapping that may be given as text
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Converts the text of a mapping, as C(-e NAME=VALUE) delivers it. An empty value gives an empty mapping. Other values are returned as they are.
+  - Converts the text of a mapping, as C(-e NAME=VALUE) or a YAML file has it. An empty value gives an empty mapping. Other values are returned as they are.
   - Roles need it because Ansible lets nothing replace an extra variable.
 extends_documentation_fragment:
   - quorate.kubernetes._internal.filter
