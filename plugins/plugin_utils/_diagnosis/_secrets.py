@@ -61,12 +61,11 @@ class SecretFinder:
 
     def secrets(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:
         """Yield the secrets in one variable. C(is_secret) says whether it is secret as a whole."""
-        if name in _value_types.STRUCTURES:
+        known = _expressions.load_declared_variables()
+        if name in _value_types.STRUCTURES or known.specs.get(name, {}).get("type") == "dict":
             # A secret may be inside a text that stands for a mapping.
             with contextlib.suppress(VariableError):
-                yield from self._find(
-                    name, _expressions.load_declared_variables().read_structure(name, value), is_secret=is_secret
-                )
+                yield from self._find(name, known.read_structure(name, value), is_secret=is_secret)
         yield from self._find(name, value, is_secret=is_secret)
 
     def _find(self, name: str, value: Any, *, is_secret: bool) -> Iterator[str]:

@@ -96,3 +96,8 @@ def test_secrets_of_manifests(name, tmp_path):
         name, text if "text" in name else "a.yml", is_secret=False
     )
     assert Redactor(found).redact("hunter2 harmless") == "(secret) harmless"
+
+
+def test_secret_in_the_text_of_a_file_is_found():
+    finder = _secrets.SecretFinder(directory="/", loader=None)
+    assert "from-a-file" in finder.secrets("log_shipper_headers", "A: from-a-file\nB: another", is_secret=True)
