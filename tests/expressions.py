@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import re
 from pathlib import Path
 
 USER_VARIABLES = {
@@ -56,11 +57,12 @@ class Writer:
         self._random = random.Random(seed)  # noqa: S311 - no secret
         self._folder = folder
 
-    def draw_expression(self, role: str, source: str) -> str:
+    def draw_expression(self, role: str, source: str, *, direct: bool = False) -> str:
         """C(source) is where its variable is from: user, nowhere, or a key of DEFAULTS."""
         names = {"user": list(USER_VARIABLES), "nowhere": ["site_unset"], **DEFAULTS}[source]
         name = self._random.choice(names)
-        form = self._random.choice(GUARDED_FORMS + (PLAIN_FORMS if source in ("user", role) else []))
+        forms = GUARDED_FORMS + (PLAIN_FORMS if source in ("user", role) else [])
+        form = self._random.choice([form for form in forms if not (direct and re.search("vars|varnames", form))])
         return form.replace("NAME", name).replace("HEAD", name[:4]).replace("TAIL", name[4:])
 
     def draw_flags(self, role: str, sources: list[str]) -> dict[str, str]:
@@ -71,14 +73,16 @@ class Writer:
         """Write a template in a folder of its own, and return its path. The files beside it have the same names in each."""
         folder = self._folder / f"{role}-{layout}"
         folder.mkdir(parents=True)
-        drawn = [self.draw_expression(role, source) for source in ["user", "nowhere", *DEFAULTS] * 3]
+        # One form that hides what it reads would turn off all shortcuts for the template.
+        direct = layout in ("header", "plain")
+        drawn = [self.draw_expression(role, source, direct=direct) for source in ["user", "nowhere", *DEFAULTS] * 3]
         # Not each of the drawn ones has a variable that only the role defines.
         drawn.append(f"{{{{ {DEFAULTS[role][0]} }}}}")
         text = "".join(f"# {expression};\n" for expression in drawn) + "[Install]\nWantedBy=timers.target\n"
         if layout == "header":
             for usual, other in OTHER_DELIMITERS.items():
                 text = text.replace(usual, other)
-            text = HEADER + text + "# {{ stays }}\n"
+            text = HEADER + text
         elif layout == "json":
             text = '{"drawn": ["' + '", "'.join(drawn) + '"], "empty": null}\n'
         elif layout == "macro":
