@@ -11,6 +11,10 @@ upgrade:
   binaries: [previous_kubernetes]
   setup: [upgrade]
 
+readme:
+  tier: long
+  untimed: true
+
 together:
   tier: long
   untimed: true

@@ -1,6 +1,6 @@
 ---
 - name: Reset the host to its original state
-  import_playbook: ../../playbooks/reset.yml
+  import_playbook: quorate.kubernetes.reset
   vars:
     reset_confirmed: true
     reset_delete_data: true

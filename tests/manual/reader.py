@@ -58,6 +58,10 @@ class Reader:
     environment: dict[str, str]
     problems: list[str] = field(default_factory=list)
 
+    @property
+    def log(self) -> Path:
+        return self.directory.parent / "terminal.log"
+
     def text(self, block: pages.Block) -> str:
         return replace_all(block.text, self.real)
 
@@ -72,9 +76,8 @@ class Reader:
         (self.directory / path).parent.mkdir(parents=True, exist_ok=True)
         (self.directory / path).write_text(text, encoding="utf-8")
 
-    def type(self, commands: str, *, fails: bool = False) -> Run:
-        """Run commands in a shell, which stops at the first one that fails."""
-        done = subprocess.run(
+    def start_shell(self, commands: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(
             ["bash", "-e", "-o", "pipefail", "-c", commands],
             cwd=self.directory,
             env={**environment(), **self.environment},
@@ -84,8 +87,12 @@ class Reader:
             text=True,
             check=False,
         )
+
+    def type(self, commands: str, *, fails: bool = False) -> Run:
+        """Run commands in a shell, which stops at the first one that fails."""
+        done = self.start_shell(commands)
         run = Run(code=done.returncode, output=done.stdout)
-        with (self.directory.parent / "terminal.log").open("a", encoding="utf-8") as log:
+        with self.log.open("a", encoding="utf-8") as log:
             log.write(f"$ {commands}\n{run.output}\n")
         assert bool(run.code) == fails, f"{commands}ended with {run.code}:\n{run.last_lines}"
         return run
@@ -112,7 +119,7 @@ class Reader:
     def sees(self, name: str, run: Run, *, first: str) -> None:
         """Compare each block below <!-- output: name --> with this output. To record it, `first` matches the first line to show."""
         text = replace_all(run.output, {real: shown for shown, real in self.real.items()})
-        (self.directory.parent / f"{name}.log").write_text(text, encoding="utf-8")
+        self.log.with_name(f"{name}.log").write_text(text, encoding="utf-8")
         for block in (block for page in pages.for_users() for block in pages.blocks(page) if block.output == name):
             try:
                 shown = output.excerpt(text, first)
