@@ -344,6 +344,8 @@ class Sections(TypedDict, total=False):
     overrides: dict[str, Overrides]  # by component; only if there are any
     # The journal line that shows it, for each container runtime with damaged data. Only if there is one.
     runtime_damage: dict[str, str]
+    unwritable_directories: dict[str, str]  # those that new pods need, each with its error; only on request
+    has_full_conntrack_table: bool  # only on request
     trusted_cas: dict[str, str]  # the digest of each file of the collection in the trust store; only if there are any
     lost_address: str  # the address that etcd or kubelet is set up for; only if no interface has it
     token_issuers: list[str]  # of the API server, of which the first signs; only if its unit tells them

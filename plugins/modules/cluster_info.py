@@ -172,6 +172,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _api_servers,
     _cluster_state,
     _lease,
+    _pod_events,
     _readiness,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
@@ -306,7 +307,7 @@ class ClusterReader:
             return ""
         path = _kubernetes_client.PODS.path(namespace=ADDONS_NAMESPACE)
         pods = self._list_objects(server, path, query={"labelSelector": _readiness.build_pod_selector(workload)})
-        return "; ".join([state.reason, *_readiness.describe_pod_problems(pods)])
+        return "; ".join([state.reason, *_pod_events.describe_pod_problems(server, pods)])
 
     def _list_objects(
         self,

@@ -158,6 +158,11 @@ options:
       - Internal. Whether to measure how long the etcd member needs to sync its log. That takes up to 5 seconds if its disk has been slow.
     type: bool
     default: false
+  probe_shortages:
+    description:
+      - Internal. Whether a node tries if it has room for the files and connections of a new pod.
+    type: bool
+    default: false
   purpose:
     description:
       - Derives the options that are not given from the fact C(cluster_topology), as the playbooks need them to change a cluster, or for its status.
@@ -303,6 +308,14 @@ ansible_facts:
             - Internal. The DNS servers of pods, and whether they answer the host and its pods.
           returned: with O(probe_dns), if kubelet runs
           type: dict
+        unwritable_directories:
+          description: Internal. The error of each directory in which a new pod would get no files.
+          returned: with O(probe_shortages), if kubelet is installed
+          type: dict
+        has_full_conntrack_table:
+          description: Internal. Whether the kernel can track no further connection.
+          returned: with O(probe_shortages), if kubelet is installed
+          type: bool
         lost_address:
           description: Internal. The address that etcd or kubelet is set up for.
           returned: if no interface has it
@@ -393,7 +406,7 @@ import contextlib
 import os
 import shutil
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
@@ -407,6 +420,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _overrides,
     _reboot_observe,
     _runtime_damage,
+    _shortages,
     _token_issuers,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
@@ -440,6 +454,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "probe_dns": {"type": "str"},
     "probe_etcd_disk": {"type": "bool", "default": False},
     "probe_network": {"type": "bool", "default": False},
+    "probe_shortages": {"type": "bool", "default": False},
     "services": {"type": "list", "elements": "str", "default": []},
     "probes": {"type": "list", "elements": "path", "default": []},
     "contents": {"type": "list", "elements": "path", "default": []},
@@ -538,17 +553,22 @@ def _add_optional_sections(
     if overrides := _overrides.observe(params["services"], records):
         observation["overrides"] = overrides
     if "kubelet" in records:
-        observation["outdated_pods"] = _outdated_pods.observe(params["runtime_versions"])
-        if profiles := _apparmor.find_profiles_denying_signals():
-            observation["apparmor_denies_signals"] = profiles
+        _add_node_sections(observation, params, components=records)
     if damage := _runtime_damage.observe(installed.components):
         observation["runtime_damage"] = damage
-    if params["probe_dns"] and "kubelet" in records:
-        dns = _pod_dns.observe(expected=params["probe_dns"])
-        if dns:
-            observation["dns"] = dns
     if params["network"]:
         observation["network"] = _network_observe.observe(params["network"], components=records)
+
+
+def _add_node_sections(observation: Report, params: dict[str, Any], *, components: Collection[str]) -> None:
+    observation["outdated_pods"] = _outdated_pods.observe(params["runtime_versions"])
+    if profiles := _apparmor.find_profiles_denying_signals():
+        observation["apparmor_denies_signals"] = profiles
+    if params["probe_shortages"]:
+        observation["unwritable_directories"] = _shortages.find_unwritable_directories(components)
+        observation["has_full_conntrack_table"] = _shortages.is_conntrack_table_full()
+    if params["probe_dns"] and (dns := _pod_dns.observe(expected=params["probe_dns"])):
+        observation["dns"] = dns
 
 
 def _list_directories(params: dict[str, Any]) -> dict[str, str]:

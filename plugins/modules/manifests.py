@@ -208,6 +208,7 @@ executions:
   type: int
 """
 
+import contextlib
 import functools
 import json
 import socket
@@ -224,6 +225,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _manifests_plan,
     _object_record,
     _object_text,
+    _pod_events,
     _pod_security,
     _readiness,
     _refused_pods,
@@ -364,7 +366,9 @@ class Manifests:
             live_objects[collection_path, name.name] = live
         _object_record.write_record(record, wanted=digest, manager=self._manager, objects=live_objects)
 
-    def find_pending(self, steps: list[_manifests_plan.ObjectStep]) -> _manifests_plan.PendingObjects:
+    def find_pending(
+        self, steps: list[_manifests_plan.ObjectStep], *, with_events: bool = False
+    ) -> _manifests_plan.PendingObjects:
         """Return the objects that are not ready, or not deleted yet, with the cause."""
         causes = []
         terminal = False
@@ -383,7 +387,9 @@ class Manifests:
             if self._tolerates_lost_nodes and live and _readiness.count_lacking_pods(live) <= self._lost_node_count:
                 self.warnings[step.identity] = f"{state.reason}. The run goes on, because nodes are NotReady."
                 continue
-            reasons = [state.reason, *_readiness.describe_pod_problems(self._list_pods(live))]
+            pods = self._list_pods(live)
+            warnings = _pod_events.read_warnings(self._client, pods) if with_events else {}
+            reasons = [state.reason, *_readiness.describe_pod_problems(pods, warnings=warnings)]
             causes.append(f"{step.identity}: " + "; ".join(reasons))
             if state.terminal:
                 terminal = True
@@ -504,12 +510,17 @@ def wait(
     manifests: Manifests, steps: list[_manifests_plan.ObjectStep], *, timeout: float
 ) -> _manifests_plan.PendingObjects:
     """Wait until nothing is pending, a terminal failure occurs, or the time is over."""
-    return _polling.read_until(
+    last = _polling.read_until(
         lambda: manifests.find_pending(steps),
         lambda pending: not pending.causes or bool(pending.terminal),
         timeout=timeout,
         poll=WAIT_POLL_SECONDS,
     )
+    if last.causes:
+        # Only once, because Events are expensive to search.
+        with contextlib.suppress(_client.KubernetesError):
+            return manifests.find_pending(steps, with_events=True)
+    return last
 
 
 def _check_pod_security(

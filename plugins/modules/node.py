@@ -87,6 +87,7 @@ options:
         - A node without a provider ID gets the taint that starts this. After a timeout, the taint is removed again.
       absent:
         - Deletes the Node objects, and the pods that are left on them.
+        - Waits up to 30 seconds for the finalizers of a node.
         - First drain the nodes and stop their kubelets, or the nodes register again.
       canary: Internal. Cordons the nodes, and notes that they have to pass the smoke test.
       canary_passed: Internal. Removes that note, and uncordons the nodes.

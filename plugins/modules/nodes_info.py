@@ -87,6 +87,11 @@ nodes:
     annotations:
       description: Its annotations that start with C(quorate.io/).
       type: dict
+    finalizers:
+      description: Internal. What keeps it from going away.
+      returned: if it has been deleted
+      type: list
+      elements: str
 volumes:
   description: Internal. The local and hostPath PersistentVolumes by node, each with C(name), C(claim) and C(path).
   returned: with O(volumes), unless there is a RV(problem)

@@ -14,7 +14,12 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import MANAGER as MANIFESTS_MANAGER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _objects_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._objects_plan import LABEL
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _client,
+    _manifests_plan,
+    _pod_events,
+    _readiness,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import NODES, ApiPath, Resource
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 
@@ -136,7 +141,7 @@ class AdoptedObjects:
             for name in self._options["daemon_sets"]
             if name not in staying
         ]
-        waiting += _readiness.describe_pod_problems(staying.values())
+        waiting += _pod_events.describe_pod_problems(self._client, staying.values())
         node_problem = _readiness.find_condition_problem(node, "Ready", since=self._options["since"])
         if node_problem:
             waiting.append(node_problem)

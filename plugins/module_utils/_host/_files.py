@@ -421,7 +421,7 @@ def write_json(path: str, value: Any, *, mode: str = "0600", temporary_name: str
 
 def get_free_bytes(path: str) -> int:
     """Return the free space of the file system of a path. The path itself need not exist."""
-    return shutil.disk_usage(_find_existing_ancestor(path)).free
+    return shutil.disk_usage(find_existing_ancestor(path)).free
 
 
 def is_on_sd_card(path: str, sysfs: str = "/sys") -> bool:
@@ -429,7 +429,7 @@ def is_on_sd_card(path: str, sysfs: str = "/sys") -> bool:
 
     The path itself need not exist. False for other flash memory, such as eMMC.
     """
-    device = os.stat(_find_existing_ancestor(path)).st_dev
+    device = os.stat(find_existing_ancestor(path)).st_dev
     block = os.path.realpath(f"{sysfs}/dev/block/{os.major(device)}:{os.minor(device)}")
     # The kernel has a disk as DEVICE/block/DISK/PARTITION, and the type of a card as DEVICE/type.
     try:
@@ -439,7 +439,7 @@ def is_on_sd_card(path: str, sysfs: str = "/sys") -> bool:
         return False
 
 
-def _find_existing_ancestor(path: str) -> str:
+def find_existing_ancestor(path: str) -> str:
     while not os.path.exists(path):
         path = os.path.dirname(path)
     return path

@@ -152,6 +152,7 @@ class Resource:
 
 NODES = Resource("/api/v1", "nodes", namespaced=False)
 PODS = Resource("/api/v1", "pods", namespaced=True)
+EVENTS = Resource("/api/v1", "events", namespaced=True)
 SECRETS = Resource("/api/v1", "secrets", namespaced=True)
 CONFIG_MAPS = Resource("/api/v1", "configmaps", namespaced=True)
 SERVICES = Resource("/api/v1", "services", namespaced=True)

@@ -14,6 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 
 POLL_SECONDS = 0.25
 MAX_POLL_SECONDS = 5.0
+FINALIZER_SECONDS = 30.0
 MAX_SINGLE_READS = 3
 """Up to so many nodes are read one by one, and more with a list."""
 
@@ -97,6 +98,13 @@ class NodeEditor:
             with contextlib.suppress(_client.KubernetesError):
                 path = _client.PODS.path(name=metadata["name"], namespace=metadata["namespace"])
                 self.client.delete(path, grace_period=0, uid=metadata["uid"])
+        self.wait(self._list_finalizing, timeout=min(self.timeout, FINALIZER_SECONDS))
+
+    def _list_finalizing(self) -> list[str]:
+        """Return the deleted nodes for which a controller is still cleaning up."""
+        live = self.read()
+        deleted = [change.name for change in self.done if change.name in live]
+        return [name for name in deleted if live[name]["metadata"].get("deletionTimestamp")]
 
     def wait(self, pending: Callable[[], list[str]], *, timeout: float | None = None) -> list[str]:
         """Wait until nothing is pending, also through transient errors of the API.

@@ -469,7 +469,7 @@ def summarize_node(node: Mapping[str, Any]) -> dict[str, Any]:
     spec = node.get("spec") or {}
     status = node.get("status") or {}
     reason = _explain_not_ready(node, "")
-    return {
+    summary = {
         "name": metadata["name"],
         "ready": not reason,
         "reason": reason,
@@ -485,3 +485,6 @@ def summarize_node(node: Mapping[str, Any]) -> dict[str, Any]:
             key: value for key, value in (metadata.get("annotations") or {}).items() if key.startswith("quorate.io/")
         },
     }
+    if metadata.get("deletionTimestamp"):
+        summary["finalizers"] = list(metadata.get("finalizers") or [])
+    return summary

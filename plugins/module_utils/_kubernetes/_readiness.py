@@ -28,6 +28,7 @@ class Readiness:
 
 
 READY = Readiness(True)
+_STILL_STARTING = ("PodInitializing", "ContainerCreating")
 
 NO_NETWORK = "NetworkPluginNotReady"
 """Every container runtime gives this reason while a node has no CNI configuration."""
@@ -150,14 +151,30 @@ def build_pod_selector(owner: Mapping[str, Any]) -> str:
     return ",".join(f"{key}={value}" for key, value in sorted(labels.items()))
 
 
-def describe_pod_problems(pods: Iterable[Mapping[str, Any]]) -> list[str]:
-    """Return why pods are not ready. Each problem is listed once, with the first pod that has it."""
+def describe_pod_problems(
+    pods: Iterable[Mapping[str, Any]], *, warnings: Optional[Mapping[str, str]] = None
+) -> list[str]:
+    """Return why pods are not ready. Each problem is listed once, with the first pod that has it.
+
+    Args:
+        pods: the pods.
+        warnings: what the Events of some pods say, by their name. It says more than their status.
+    """
     problems: dict[str, str] = {}
     for pod in pods:
-        problem = _find_pod_problem(pod)
+        name = pod["metadata"]["name"]
+        problem = (warnings or {}).get(name) or _find_pod_problem(pod)
         if problem:
-            problems.setdefault(problem, f"pod {pod['metadata']['name']}: {problem}")
+            problems.setdefault(problem, f"pod {name}: {problem}")
     return list(problems.values())
+
+
+def is_being_created(pod: Mapping[str, Any]) -> bool:
+    """Return whether a pod is on its node, and kubelet has neither started a container nor said why."""
+    status = _get_status(pod)
+    containers = (status.get("initContainerStatuses") or []) + (status.get("containerStatuses") or [])
+    reasons = [(container.get("state") or {}).get("waiting", {}).get("reason") for container in containers]
+    return bool(reasons) and all(reason in _STILL_STARTING for reason in reasons)
 
 
 def _find_pod_problem(pod: Mapping[str, Any]) -> Optional[str]:
@@ -167,7 +184,7 @@ def _find_pod_problem(pod: Mapping[str, Any]) -> Optional[str]:
     for container in (status.get("initContainerStatuses") or []) + (status.get("containerStatuses") or []):
         state = container.get("state") or {}
         last = (container.get("lastState") or {}).get("terminated") or {}
-        if "waiting" in state and state["waiting"].get("reason") not in (None, "PodInitializing", "ContainerCreating"):
+        if "waiting" in state and state["waiting"].get("reason") not in (None, *_STILL_STARTING):
             exit_code = f" (last exit code {last['exitCode']})" if "exitCode" in last else ""
             return f"container {container['name']}: {explain_condition(state['waiting'], absent='waiting')}{exit_code}"
         if state.get("terminated", {}).get("exitCode"):

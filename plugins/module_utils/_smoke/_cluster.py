@@ -22,7 +22,7 @@ ADMISSION_SECONDS = 10
 PRIORITY_CLASSES = _client.Resource("/apis/scheduling.k8s.io/v1", "priorityclasses", namespaced=False)
 RESOURCES = {
     "Deployment": _client.DEPLOYMENTS,
-    "Event": _client.Resource("/api/v1", "events", namespaced=True),
+    "Event": _client.EVENTS,
     "HTTPRoute": _client.Resource("/apis/gateway.networking.k8s.io/v1", "httproutes", namespaced=True),
     "Ingress": _client.Resource("/apis/networking.k8s.io/v1", "ingresses", namespaced=True),
     "Namespace": _client.NAMESPACES,

@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._mo
 # The names of the probes.
 CONDITIONS = "conditions"
 TAINTS = "taints"
+KUBELETS = "kubelets"
 LEADERS = "leaders"
 AGGREGATED_APIS = "aggregated_apis"
 WEBHOOKS = "webhooks"
@@ -39,6 +40,7 @@ VOLUME_BACKUPS = "volume_backups"
 PROBE_NAMES = (
     CONDITIONS,
     TAINTS,
+    KUBELETS,
     LEADERS,
     AGGREGATED_APIS,
     WEBHOOKS,
@@ -61,7 +63,7 @@ PROBE_NAMES = (
 CLOUD_CONTROLLER = "cloud-controller-manager"
 
 SILENT = "does not answer"
-"""How the cause begins if a DNS server is silent."""
+"""What the cause says if a DNS server or a kubelet is silent."""
 OTHER_ADDRESS = "does not have the address"
 """How it begins if the Service for DNS is not where pods usually ask."""
 

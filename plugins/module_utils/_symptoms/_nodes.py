@@ -37,14 +37,14 @@ GOOD_IF_TRUE = re.compile(r"(?<!Not)(Ready|Healthy|Available|Reachable|Running|S
 """Other conditions name a problem, as those of node-problem-detector do."""
 
 
-def _list_ready_nodes(context: ProbeContext) -> Iterator[KubernetesObject]:
+def list_ready_nodes(context: ProbeContext) -> Iterator[KubernetesObject]:
     """Return the nodes that are Ready. The conditions of the others are out of date."""
     return (node for node in context.nodes if _readiness.get_condition(node, "Ready").get("status") == "True")
 
 
 def probe_conditions(context: ProbeContext) -> Iterator[Symptom]:
     """Find node conditions that report a problem, also those of other software."""
-    for node in _list_ready_nodes(context):
+    for node in list_ready_nodes(context):
         for condition in node["status"]["conditions"]:
             name = condition.get("type", "")
             bad_status = "False" if GOOD_IF_TRUE.search(name) else "True"
@@ -60,7 +60,7 @@ def probe_conditions(context: ProbeContext) -> Iterator[Symptom]:
 
 def probe_taints(context: ProbeContext) -> Iterator[Symptom]:
     """Find taints of Kubernetes that stay on a node although their reason is gone."""
-    for node in _list_ready_nodes(context):
+    for node in list_ready_nodes(context):
         for taint in get_field(node, "spec", "taints") or []:
             key = taint["key"]
             if key in OUTAGE_TAINTS:

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
     _cluster_dns,
     _control_plane,
     _external_dns,
+    _kubelets,
     _latency,
     _model,
     _nodes,
@@ -64,6 +65,7 @@ def _get_subject(symptom: Symptom) -> str:
 PROBES = {
     _model.CONDITIONS: Probe(_nodes.probe_conditions),
     _model.TAINTS: Probe(_nodes.probe_taints),
+    _model.KUBELETS: Probe(_kubelets.probe_kubelets, lambda symptom: (symptom.subject, symptom.node)),
     # A Lease that was renewed in between only looks old, because its leader has a wrong clock.
     _model.LEADERS: Probe(_control_plane.probe_leaders, lambda symptom: (symptom.subject, symptom.since)),
     _model.AGGREGATED_APIS: Probe(_control_plane.probe_aggregated_apis, _get_subject),

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import errno
 import functools
-import glob
 import itertools
 import os
 import re
@@ -15,8 +14,8 @@ import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _settings_file
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _network, _system, _units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _kubelet_settings
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _network, _system
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _pods
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
 
@@ -37,11 +36,10 @@ def observe(*, expected: str) -> Dns | None:
     # Not at the top, because a run without changes does not get here.
     import concurrent.futures
 
-    pid = _units.read_unit_states(["kubelet.service"])["kubelet.service"].pid
-    command_line = _files.read_text(f"/proc/{pid}/cmdline")
-    if "--config" not in command_line:
+    arguments = _kubelet_settings.read_arguments()
+    if not arguments:
         return None
-    servers, domain, resolver = read_settings(command_line.split("\0"))
+    servers, domain, resolver = read_settings(arguments)
     name = f"kubernetes.default.svc.{domain}".rstrip(".")
     resolve = functools.partial(look_up, servers, name=name, expected=expected)
     namespaces = itertools.islice(filter(_is_pod_namespace, _pods.list_namespace_paths()), MAX_PODS)
@@ -63,13 +61,7 @@ def observe(*, expected: str) -> Dns | None:
 
 def read_settings(arguments: Sequence[str]) -> tuple[list[str], str, str]:
     """Return the DNS servers, the domain and the resolv.conf that a kubelet with these arguments gives its pods."""
-    flags = dict(re.findall(r"(?m)^--([\w-]+)[=\n](?!--)(.*)", "\n".join(arguments)))
-    paths = [flags.get("config", "")]
-    if flags.get("config-dir"):
-        paths += sorted(glob.glob(f"{glob.escape(flags['config-dir'])}/**/*.conf", recursive=True))
-    settings: dict[str, str] = {}
-    for path in paths:
-        settings.update(_settings_file.parse_yaml(_files.read_text(path)))
+    flags, settings = _kubelet_settings.read(arguments)
     servers = flags.get("cluster-dns", settings.get("clusterDNS", ""))
     domain = flags.get("cluster-domain", settings.get("clusterDomain", ""))
     resolver = flags.get("resolv-conf", settings.get("resolvConf", _system.RESOLVER))

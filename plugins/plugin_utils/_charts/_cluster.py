@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _crd_changes,
     _dry_run,
     _manifests_plan,
+    _pod_events,
     _readiness,
     _refused_pods,
 )
@@ -179,7 +180,7 @@ class ReleaseClient:
                 is_terminating = live["metadata"].get("deletionTimestamp")
                 state = _readiness.check_deletion(live) if is_terminating else _readiness.check_readiness(live)
                 if not state.ready:
-                    reasons = [state.reason, *_readiness.describe_pod_problems(self._list_pods(live))]
+                    reasons = [state.reason, *_pod_events.describe_pod_problems(self.client, self._list_pods(live))]
                     causes.append(f"{_objects.describe(live)}: " + "; ".join(reasons))
         return causes
 

@@ -60,6 +60,7 @@ def build_status_options(topology: Topology, name: str, read_setting: SettingRea
     options = _build_common_options(topology, name, read_setting)
     options["probes"] = list(KUBEADM_TRACES)
     options["probe_etcd_disk"] = True
+    options["probe_shortages"] = True
     if coredns is None or boolean(coredns, strict=False):
         options["probe_dns"] = topology["services"]["api"]
     return {**options, "etcd_snapshot_directory": snapshot_directory, "probe_network": True, "reboot": True}

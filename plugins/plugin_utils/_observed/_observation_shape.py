@@ -140,6 +140,7 @@ OPTIONAL_SECTIONS = {
         "binary_space",
         "dns",
         "etcd_events",
+        "has_full_conntrack_table",
         "lost_address",
         "network",
         "outdated_pods",
@@ -147,6 +148,7 @@ OPTIONAL_SECTIONS = {
         "runtime_damage",
         "token_issuers",
         "trusted_cas",
+        "unwritable_directories",
     )
 }
 REQUIRED_SECTIONS = {name: shape for name, shape in SECTIONS.items() if name not in (*OPTIONAL_SECTIONS, "restarts")}

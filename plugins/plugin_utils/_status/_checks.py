@@ -171,6 +171,18 @@ CHECKS = (
         "Free disk space or memory, or repair what the condition names.",
     ),
     Check(
+        "node_shortages",
+        "Can each node write the files of a new pod, and track a new connection?",
+        _nodes.check_shortages,
+        "Free space or inodes, repair the file system, or enlarge the conntrack table.",
+    ),
+    Check(
+        "kubelets",
+        "Does each API server reach each kubelet, as logs and exec need it?",
+        _nodes.check_kubelets,
+        "Open TCP port 10250 of the nodes for the masters, or do what the error says.",
+    ),
+    Check(
         "nodes_schedulable",
         "Do the nodes take new pods?",
         _nodes.check_schedulable,

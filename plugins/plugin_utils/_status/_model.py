@@ -95,6 +95,8 @@ class HostState:
         deviations: how a process differs from its definition, each with the component.
         outdated_pods: why running pods have to be replaced, each reason with its pods.
         runtime_damage: what shows that the data of its container runtime is damaged, by component.
+        unwritable_directories: the error of each directory in which a new pod would get no files.
+        has_full_conntrack_table: whether its kernel can track no further connection.
         dns: how its pods resolve names; None if that was not tried.
     """
 
@@ -133,6 +135,8 @@ class HostState:
     deviations: tuple[tuple[str, str], ...] = ()
     outdated_pods: Mapping[str, list[str]] = dataclasses.field(default_factory=dict)
     runtime_damage: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    unwritable_directories: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    has_full_conntrack_table: bool = False
     dns: _host_observation.Dns | None = None
 
 

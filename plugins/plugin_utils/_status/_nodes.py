@@ -16,7 +16,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
+    API,
     BROKEN,
+    NETWORK,
     NODES,
     WARNING,
     StatusFinding,
@@ -63,6 +65,45 @@ def check_conditions(facts: ClusterFacts) -> Iterator[StatusFinding]:
         what = f"{show_hosts(names)} {verb} {_symptoms.format_subjects(group)} ({first.cause}){effect}"
         command = _format_describe_command(first.node)
         yield StatusFinding(_symptoms.get_state(first), NODES, what, command, names, since=first.since)
+
+
+def check_shortages(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report nodes that lack room for the files or the connections of pods."""
+    unwritable = []
+    for name, host in facts.hosts.items():
+        directories_by_error = group_hosts((error, path) for path, error in host.unwritable_directories.items())
+        unwritable += [(problem, name) for problem in directories_by_error.items()]
+    for (error, directories), names in group_hosts(unwritable).items():
+        what = f"no pod can start on {show_hosts(names)}, because nothing can be written to {', '.join(directories)}: {error}"
+        command = format_ssh(facts, names, "df -h --output=target,avail,iavail")
+        yield StatusFinding(BROKEN, NODES, what, command, names)
+
+    full = tuple(name for name, host in facts.hosts.items() if host.has_full_conntrack_table)
+    if full:
+        what = (
+            f"the conntrack table of {show_hosts(full)} is full, so the kernel drops new connections. "
+            "Find the client that opens so many, or raise conntrack.min in workers_kube_proxy_config"
+        )
+        yield StatusFinding(BROKEN, NETWORK, what, format_ssh(facts, full, "sudo conntrack --stats"), full)
+
+
+def check_kubelets(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report Ready nodes whose kubelet an API server does not reach. Nodes that miss the same masters share a finding."""
+    broken_masters = facts.get_broken_hosts(API)
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.KUBELETS)
+    symptoms = [symptom for symptom in symptoms if symptom.subject not in broken_masters]
+    for group in _symptoms.group_symptoms(symptoms):
+        masters_by_node = group_hosts((symptom.node, symptom.subject) for symptom in group)
+        for masters, names in group_hosts((masters, name) for name, masters in masters_by_node.items()).items():
+            cause = next(symptom.cause for symptom in group if symptom.node == min(names))
+            what = (
+                f"logs and exec fail on {show_hosts(names)}, "
+                f"because the API server on {show_hosts(masters)} does not reach kubelet there: {cause}"
+            )
+            if _symptoms_model.SILENT in cause:
+                what += ". A firewall may block it"
+            command = f"kubectl get --raw=/api/v1/nodes/{to_node_name(min(names))}/proxy/healthz"
+            yield StatusFinding(BROKEN, NODES, what, command, names)
 
 
 def _format_describe_command(name: str) -> str:

@@ -122,6 +122,7 @@ def parse_host(
     reboot = observation["reboot"]
     damage = list(_describe_damage(observation, directories={*binary_directories, CNI_DIRECTORY}))
     runtime_damage = observation.get("runtime_damage", {})
+    unwritable = observation.get("unwritable_directories", {})
     host = HostState(
         login,
         versions={name: version for name, version in versions.items() if name in _upgrade.PACKAGES},
@@ -138,6 +139,8 @@ def parse_host(
         overrides=tuple((sanitize_name(name), sanitize_text(what)) for name, what in _describe_overrides(observation)),
         outdated_pods=_outdated_pods.read_reasons(observation),
         runtime_damage={sanitize_name(name): sanitize_text(line) for name, line in runtime_damage.items()},
+        unwritable_directories={sanitize_text(path): sanitize_text(error) for path, error in unwritable.items()},
+        has_full_conntrack_table=bool(observation.get("has_full_conntrack_table")),
         dns=observation.get("dns"),
     )
     host = _add_components(host, observation)

@@ -30,6 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
 PROBE_TOPICS = {
     _symptoms_model.CONDITIONS: (NODES, "conditions of nodes"),
     _symptoms_model.TAINTS: (NODES, "taints of nodes"),
+    _symptoms_model.KUBELETS: (NODES, "the connections from API servers to kubelets"),
     _symptoms_model.LEADERS: (API, "leaders"),
     _symptoms_model.AGGREGATED_APIS: (API, "aggregated APIs"),
     _symptoms_model.WEBHOOKS: (ADMISSION, "webhooks"),

@@ -22,3 +22,6 @@ __remove_create_group: Create the group etcd with the hosts {{ cluster_topology.
 __remove_settle: >-
   Spares have replaced members, so give the group etcd exactly the hosts {{ cluster_topology.etcd | join(', ') }},
   and take {{ cluster_topology.etcd_replaced.values() | join(', ') }} out of the group etcd_spares.
+
+# The nodes that the API still has after the run has deleted them.
+__remove_remaining_nodes: "{{ remove_nodes.nodes | selectattr('name', 'in', remove_plan.deleted | map(attribute='name') | list) | list }}"

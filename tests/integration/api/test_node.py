@@ -276,6 +276,16 @@ def test_delete_a_node_with_its_pods(cluster: harness.Cluster) -> None:
     assert not cluster.run_module("node", name="x1", state="absent")["changed"]
 
 
+def test_node_with_a_finalizer_is_listed_with_it(cluster: harness.Cluster) -> None:
+    cluster.create_node("x2")
+    cluster.patch("/api/v1/nodes/x2", {"metadata": {"finalizers": ["example.com/agent"]}})
+    assert cluster.run_module("node", name="x2", state="absent", wait_timeout=1)["changed"]
+    listed = {node["name"]: node for node in cluster.run_module("nodes_info")["nodes"]}
+    assert listed["x2"]["finalizers"] == ["example.com/agent"]
+    cluster.patch("/api/v1/nodes/x2", {"metadata": {"finalizers": None}})
+    assert cluster.get("node", "x2") is None
+
+
 def test_action_plugin(cluster: harness.Cluster) -> None:
     cluster.create_node("p1")
     done = cluster.run_playbook("node", name="p1", labels={"rack": "1"}, wait_ready=["p1"])
