@@ -40,17 +40,22 @@ build_ignore:
   - "*.tar.gz"
   - "*bundle.tar"
   - "**/__pycache__"
-  # Files that playbooks write next to an inventory
+  # The build does not read .gitignore, and an inventory can be anywhere in a clone. In these patterns, * also matches slashes.
+  - inventory
+  - "*/.*"
+  - "*.backup-*"
+  # Keys, and the files that contain them
+  - "*.key"
+  - "*/encryption/*.json"
+  - "*kubeconfig"
+  - "*.db"
+  - "*.vault"
+  - "*.cloud-init.txt"
+  - "*.script.txt"
+  # The other files that playbooks write beside the example inventories
   - inventories/*/pki
   - inventories/*/snapshots
   - inventories/*/monitoring
   - inventories/*/user_data
   - inventories/*/status
-  - inventories/*/.objects
-  - inventories/*/.snapshots
-  - inventories/*/.status
-  - inventories/*/*.kubeconfig
   - inventories/*/*.txt
-  - "*/.quorate-*"
-  - "*/.pki-replaced"
-  - "*.backup-*"

@@ -10,6 +10,8 @@ for inventory in "$@"; do
     if [ "$inventory/group_vars/all/lab.yml" -ef "$settings" ]; then
         rm -rf "$inventory"/{pki,snapshots,monitoring,status,user_data,*.kubeconfig,{artifacts.lock,cluster_versions,etcd_replaced,expelled_hosts,node_addresses,pool_tokens}.txt,.quorate-*,.pki-replaced,*.backup-*}
         rm -f "$inventory/group_vars/all/demo.yml"
+        # Only a file that a run has created begins with this comment.
+        if head -n 1 "$inventory/.gitignore" 2>/dev/null | grep -q '^# Added by quorate.kubernetes'; then rm "$inventory/.gitignore"; fi
     else
         echo "$inventory has no link to lab/group_vars/all.yml, so it may belong to real hosts. Its generated files are kept." >&2
     fi

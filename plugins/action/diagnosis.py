@@ -24,6 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import (
     _ansible,
     _cluster_topology,
+    _git,
     _inventory_sources,
     _local,
 )
@@ -138,6 +139,7 @@ class DiagnosisRun:
         name = f"diagnosis-{format_timestamp(now)}"
         path = os.path.join(self._resolve_directory(), f"{name}.tar.gz")
         content = archive.pack(name, now=now)
+        _git.ignore(self._resolve_directory(), "diagnosis-*.tar.gz")
         _local.write_private(path, content)
         self._display("\n".join([f"Wrote {path} ({len(content) / 1024:,.0f} KiB). It has:", *summary, ADVICE]))
         return {"path": path}

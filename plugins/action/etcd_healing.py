@@ -16,7 +16,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan, _healing_plan, _rejoin_plan
@@ -75,6 +75,7 @@ class HealingStore:
         data = memory.to_dict()
         data["decision"] = dataclasses.asdict(decision) if decision else {}
         content = json.dumps(data, indent=2) + "\n"
+        _git.ignore_file(self._memory_path)
         _local.write_private(self._memory_path, content.encode())
 
     def read_record(self) -> list[_replacement.Replacement]:

@@ -13,7 +13,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _x509
 
@@ -59,12 +59,15 @@ class ActionModule(_base.LocalAction):
             foreign_server = _kubeconfig.find_foreign_server(wanted, _local.read(path), store.read_known(AUTHORITY))
         # Ansible does not read files as inventory whose name ends with .bak.
         backup = f"{path}.backup-{format_timestamp()}.bak"
+        if (reasons or os.path.exists(path)) and not self._task.check_mode:
+            _git.ignore_file(path)
         if reasons and not self._task.check_mode:
             store.check_signer(AUTHORITY, store.choose_client_ca_file(AUTHORITY))
             # Ansible can run this task for several hosts at once. Only the first one writes the file.
             with _local.hold_lock(store.path(".lock")):
                 wanted, reasons = _plan(arguments, store, path)
                 if reasons and foreign_server:
+                    _git.ignore_file(backup)
                     _local.write_private(backup, _local.read(path) or b"")
                 if reasons:
                     _write(wanted, store, path, days=arguments["days"])

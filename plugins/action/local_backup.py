@@ -13,6 +13,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 
@@ -50,6 +51,7 @@ class ActionModule(_base.LocalAction):
             return _results.add_deprecated_names(self._task.action, result)
 
         for path, target in moves.items():
+            _git.ignore_file(target)
             try:
                 os.rename(path, target)
             except OSError as error:

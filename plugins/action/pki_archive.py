@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
@@ -118,7 +118,8 @@ class ActionModule(_base.LocalAction):
         return {"changed": True, "plan": plan, "removed": to_delete, "warnings": warnings}
 
     def _write(self, path: str, files: dict[str, bytes], passphrase: str) -> None:
-        _local.make_private_directory(os.path.dirname(path))
+        _snapshot_files.make_directory(os.path.dirname(path))
+        _git.ignore_file(path)
         _local.write_private(path, _archive.create_archive(files, passphrase))
         if _read_archive(path, passphrase) != files:
             os.unlink(path)

@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._mode
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import (
     _ansible,
     _cluster_topology,
+    _git,
     _inventory_sources,
     _local,
 )
@@ -324,6 +325,7 @@ def _write_files(report: StatusReport, directory: str, *, sources: Sequence[str]
         )
     try:
         _local.make_private_directory(directory)
+        _git.ignore(directory, "status.json", "status.html")
         _local.write_private(str(Path(directory, "status.json")), (json.dumps(report, indent=1) + "\n").encode())
         _local.write_private(str(Path(directory, "status.html")), _page.render_page(report).encode())
     except _local.LocalError as error:

@@ -431,6 +431,8 @@ class ActionModule(_base.LocalAction):
             lock_problem = _run_lock.acquire(Path(directory), process=_ansible.get_ansible_pid())
             if lock_problem:
                 return {"failed": True, "msg": lock_problem}
+            if state.store:
+                _authority.keep_out_of_git(state.store.directory)
             _inventory_records.forget_replacements(inventory, directory=directory)
             _inventory_records.forget_expulsions(directory=directory)
             _inventory_records.record_addresses(inventory, directory=directory)

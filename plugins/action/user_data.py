@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
@@ -52,8 +52,10 @@ class ActionModule(_base.LocalAction):
                 return {"failed": True, "msg": refusal}
             outdated = [path for path, content in wanted.items() if _local.read(path) != content]
             if not self._task.check_mode:
+                _local.make_private_directory(arguments["directory"])
+                for path in wanted:
+                    _git.ignore_file(path)
                 for path in outdated:
-                    _local.make_private_directory(arguments["directory"])
                     _local.write_private(path, wanted[path])
         except (_authority.AuthorityError, _local.LocalError) as error:
             return {"failed": True, "msg": str(error)}

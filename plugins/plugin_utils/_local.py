@@ -20,6 +20,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 DIRECTORY_MODE = 0o700
 FILE_MODE = 0o600
 LOCK_SECONDS = 60.0
+TEMPORARY_FILES = ".*.new"
+"""The pattern of the names that C(write_private) gives to files until they are complete."""
 
 
 class LocalError(Exception):

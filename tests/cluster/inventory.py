@@ -10,10 +10,10 @@ import yaml
 
 
 def link_inventory(inventory: Path, folder: Path, *, exclude: Collection[str] = ()) -> Path:
-    """Create a folder with links to the files of an inventory, except some of them and the lock of a run."""
+    """Create a folder with links to the files of an inventory, except some of them and those that each run writes."""
     folder.mkdir()
     for path in inventory.iterdir():
-        if path.name not in (".quorate-run", *exclude):
+        if path.name not in (".gitignore", ".quorate-run", *exclude):
             (folder / path.name).symlink_to(path.resolve())
     return folder
 

@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.doc_fragments import _attrib
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from tests.gate.pages import document
 
@@ -571,25 +572,30 @@ def test_build_includes_all_files_that_a_run_needs() -> None:
     assert [str(path) for path in needed if "__pycache__" not in path.parts and not is_built(path)] == []
 
 
-@pytest.mark.parametrize(
-    "name",
-    [
-        "pki/etcd/ca.key",
-        "pki.backup-20260101T000000Z.bak/etcd/ca.key",
-        "snapshots/20260101T000000Z.db",
-        "monitoring/client.key",
-        "admin.kubeconfig",
-        "anna.kubeconfig",
-        "user_data/web.cloud-init.txt",
-        "admin.kubeconfig.backup-20260101T000000Z.bak",
-        ".quorate-run",
-        ".objects/shop-20260101T000000Z-0a1b2c/secret_password.yml",
-        ".pki-replaced/20260101T000000Z-0a1b.pki.vault",
-    ],
-)
-def test_build_excludes_secrets(name: str) -> None:
+SECRETS_OF_A_CLUSTER = [
+    *(f"{directory}/{name}" for directory in ("pki", "keys") for name in _authority.SECRET_FILES),
+    "pki.backup-20260101T000000Z.bak/etcd/ca.key",
+    "pki/etcd/.a1b2c3d4.new",
+    "snapshots/20260101T000000Z.db",
+    "snapshots/20260101T000000Z.pki.vault",
+    ".snapshots/20260101T000000Z.db",
+    "monitoring/client.key",
+    "monitoring/monitoring.kubeconfig",
+    "admin.kubeconfig",
+    "anna.kubeconfig",
+    "user_data/web.cloud-init.txt",
+    "user_data/web.script.txt",
+    "admin.kubeconfig.backup-20260101T000000Z.bak",
+    ".quorate-run",
+    ".objects/shop-20260101T000000Z-0a1b2c/secret_password.yml",
+    ".pki-replaced/20260101T000000Z-0a1b.pki.vault",
+]
+
+
+@pytest.mark.parametrize("inventory", [".", "inventory", "inventories/stacked", "clusters/production", "playbooks/dev"])
+def test_build_excludes_secrets(inventory: str) -> None:
     assert is_built(Path("inventories/stacked/hosts.yml"))
-    assert not is_built(Path("inventories/stacked") / name)
+    assert [name for name in SECRETS_OF_A_CLUSTER if is_built(Path(inventory, name))] == []
 
 
 @pytest.mark.parametrize("name", _revision.SUBJECTS)

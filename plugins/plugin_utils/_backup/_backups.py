@@ -189,7 +189,7 @@ def fetch_upload(storage: _client.BackupStorage, name: str) -> Path:
 
 def _download(storage: _client.BackupStorage, path: Path) -> None:
     """Download a snapshot. It gets its final name only after it was verified."""
-    _local.make_private_directory(str(path.parent))
+    _snapshot_files.make_directory(str(path.parent))
     partial = path.with_name(f".{path.name}.part")
     try:
         storage.download(_remote_state.SNAPSHOTS + path.name, partial)

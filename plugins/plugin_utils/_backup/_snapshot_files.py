@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _inventory_sources, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _inventory_sources, _local
 
 BLOCK_BYTES = 1 << 20
 
@@ -104,6 +104,12 @@ def limit_to_free_space(directory: str) -> Iterator[None]:
         resource.setrlimit(resource.RLIMIT_FSIZE, (soft_limit, hard_limit))
 
 
+def make_directory(directory: str) -> None:
+    """Create a directory for snapshots and archives of pki. Git ignores them, but no other files that it has."""
+    _local.make_private_directory(directory)
+    _git.ignore(directory, "*.db", ".*.part", "*.vault", _local.TEMPORARY_FILES)
+
+
 def receive(
     directory: str, name: str, *, fetch: Callable[[str], object], sha256: str, keep: int
 ) -> tuple[str, list[str]]:
@@ -119,8 +125,9 @@ def receive(
     Returns:
         The path of the snapshot, and the names of those that were deleted.
     """
-    _local.make_private_directory(directory)
+    make_directory(directory)
     path = Path(directory, name)
+    _git.ignore_file(str(path))
     partial = Path(directory, f".{name}.part")
     try:
         with limit_to_free_space(directory):

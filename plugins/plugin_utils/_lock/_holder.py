@@ -7,11 +7,10 @@ from __future__ import annotations
 
 import os
 import socket
-import subprocess
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _git
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
 
 USER_VARIABLES = ("GITLAB_USER_LOGIN", "GITHUB_ACTOR", "SUDO_USER")
@@ -48,23 +47,7 @@ def _find_person(variables: Mapping[str, Any]) -> str:
 
 def _describe_commit(directory: str) -> str:
     """Return the Git commit of a directory, marked if tracked files differ from it. Empty outside a repository."""
-    head = _run_git(directory, "rev-parse", "--short=12", "HEAD")
-    if head and _run_git(directory, "status", "--porcelain", "--untracked-files=no"):
+    head = _git.run(directory, "rev-parse", "--short=12", "HEAD")
+    if head and _git.run(directory, "status", "--porcelain", "--untracked-files=no"):
         return f"{head} (modified)"
     return head
-
-
-def _run_git(directory: str, *arguments: str) -> str:
-    """Return the output of Git, or an empty text if it fails."""
-    try:
-        result = subprocess.run(
-            ["git", "--no-optional-locks", *arguments],
-            cwd=directory,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            timeout=10,
-            check=True,
-        )
-    except (OSError, subprocess.SubprocessError):
-        return ""
-    return result.stdout.decode("utf-8", "replace").strip()

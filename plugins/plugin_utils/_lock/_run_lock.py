@@ -19,6 +19,8 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git
+
 NAME = ".quorate-run"
 PROC = Path("/proc")
 UNKNOWN = "unknown"
@@ -40,6 +42,7 @@ def acquire(directory: Path, *, process: int) -> str:
                 f"since {holder.get('since')} ({path}). "
                 "Wait for that run or stop it, and then run again. Nothing was changed."
             )
+        _git.ignore(directory, f"{NAME}*")
         _write_holder(path, process=process)
     return ""
 

@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model
     get_type,
     list_owners,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
 
 PARENT = ".objects"
@@ -66,7 +66,7 @@ def compute_checksum(value: Any) -> str:
 def write(directory: Path, manifests: Sequence[Manifest], notes: Sequence[str]) -> None:
     """Write a file for each manifest. Git ignores the directory, and it appears only when it is complete."""
     _local.make_private_directory(str(directory.parent))
-    _local.write_private(str(directory.parent / ".gitignore"), b"*\n")
+    _git.ignore(directory.parent, "*")
     partial = _clear_partial(directory)
     _local.make_private_directory(str(partial))
     for manifest in manifests:

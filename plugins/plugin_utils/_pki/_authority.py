@@ -21,7 +21,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _external_signer, _plan, _vault, _x509
 
 if TYPE_CHECKING:
@@ -67,6 +67,11 @@ SECRET_FILES = (
 
 Each run opens the first and the last. So no playbook takes an interrupted change for a finished one.
 """
+
+
+def keep_out_of_git(directory: str) -> None:
+    """Make Git ignore a directory of CAs, unless the user commits its keys on purpose."""
+    _git.ignore_unless_tracked(directory, files=SECRET_FILES)
 
 
 class AuthorityError(Exception):

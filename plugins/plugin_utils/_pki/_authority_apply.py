@@ -97,6 +97,7 @@ class AuthorityMaker:
         done = []
         if _local.make_private_directory(root):
             done.append(_build_directory_step(root))
+        _authority.keep_out_of_git(root)
         with _local.hold_lock(os.path.join(root, LOCK)):
             self._store.forget()
             for step in self.plan():

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _owner, _x509
 
@@ -99,6 +99,7 @@ def claim_backups(directory: str, variables: Mapping[str, Any], *, apply: bool) 
     others = [owner for owner in _read_owners(directory) if not cluster.is_same(owner)]
     if apply:
         _local.make_private_directory(directory)
+        _git.ignore(directory, _owner.FILE)
         footprint = _build_footprint(_cluster_topology.get_topology(variables))
         _write_owners(directory, [*others, dataclasses.replace(cluster, footprint=footprint)])
     if not others:

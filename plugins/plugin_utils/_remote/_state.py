@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any, TypedDict, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _passphrases, _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files as _records
@@ -166,6 +166,7 @@ class State:
 
     def fetch(self) -> tuple[list[str], list[str]]:
         """Take what others have changed from the newest archive. Return the files of the storage, and warnings."""
+        _git.ignore(self.directory, f"{BASE_FILE}*")
         with _local.hold_lock(str(self.directory / f"{BASE_FILE}.lock")):
             names = self._list_storage()
             base = self._read_base()
@@ -413,7 +414,7 @@ class State:
         self._refuse_retired_passphrase(files)
         directory = self.directory / REPLACED_DIRECTORY
         _local.make_private_directory(str(directory))
-        _local.write_private(str(directory / ".gitignore"), b"*\n")
+        _git.ignore(directory, "*")
         path = directory / f"{_timestamp.format_timestamp()}-{secrets.token_hex(2)}.pki.vault"
         _local.write_private(str(path), _archive.create_archive(_state_plan.extract_pki(files), self.passphrase))
         return path
@@ -424,6 +425,8 @@ class State:
         base["remote"] = self.storage.path
         base["is_replacing"] = True
         self._write_base(base)
+        _local.make_private_directory(str(self.pki))
+        _authority.keep_out_of_git(str(self.pki))
         for name, content in new_files.items():
             path = self._locate_in_pki(name)
             if old_files.get(name) != content:

@@ -23,6 +23,13 @@
     passphrase: "{{ monitoring_pki_passphrase }}"
   register: __monitoring_certificate
 
+- name: Keep the key out of Git
+  ansible.builtin.lineinfile:
+    path: "{{ monitoring_directory }}/.gitignore"
+    line: /client.key
+    create: true
+    mode: "0644"
+
 - name: Write the certificate and key files for Prometheus
   ansible.builtin.copy:
     content: "{{ __monitoring_credentials[item] }}"

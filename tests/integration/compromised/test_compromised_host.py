@@ -136,6 +136,9 @@ class ControlNode:
                 ".status",
                 ".snapshots/.cluster.json",
                 "snapshots/.cluster.json",
+                ".gitignore",
+                ".snapshots/.gitignore",
+                "snapshots/.gitignore",
                 "anna.kubeconfig",
             )
         ]
@@ -265,7 +268,7 @@ def test_host_cannot_overwrite_files_with_a_snapshot(control: ControlNode) -> No
     assert "fatal: [m1]: FAILED!" in output
     assert "no checksum at its end" in output
     assert victim.read_text() == "a former snapshot"
-    assert [path.name for path in (control.folder / "snapshots").iterdir()] == [".cluster.json"]
+    assert sorted(path.name for path in (control.folder / "snapshots").iterdir()) == [".cluster.json", ".gitignore"]
 
 
 def test_snapshots_are_not_saved_in_the_inventory(control: ControlNode) -> None:

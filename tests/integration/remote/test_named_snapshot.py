@@ -31,7 +31,7 @@ def test_named_snapshot_is_fetched_and_verified(tmp_path):
     assert not backups.find_snapshot(f"other-cluster/{OLDER}").exists()
     with pytest.raises(_snapshot.SnapshotError, match=f"{DAMAGED} .* is damaged"):
         backups.find_snapshot(f"snapshots/{DAMAGED}")
-    assert list(local.iterdir()) == [local / OLDER]
+    assert sorted(local.iterdir()) == [local / ".gitignore", local / OLDER]
     (local / LOCAL).write_bytes(content)
     assert backups.list_snapshots() == [OLDER, DAMAGED, LOCAL]
 

@@ -209,7 +209,8 @@ def test_snapshots_are_kept_and_the_latest_comes_back(store, tmp_path):
     assert snapshot_task(store, path=str(new), keep=2).returncode == 0
     assert sorted(os.listdir(store / "snapshots")) == [*names[1:], "notes.txt"]
     assert snapshot_task(store, path=str(tmp_path / "back"), state="fetched").returncode == 0
-    assert {path.name: path.read_bytes() for path in (tmp_path / "back").iterdir()} == {new.name: new.read_bytes()}
+    assert sorted(os.listdir(tmp_path / "back")) == [".gitignore", new.name]
+    assert (tmp_path / "back" / new.name).read_bytes() == new.read_bytes()
 
 
 @pytest.mark.long

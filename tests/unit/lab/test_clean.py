@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.lab import paths
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
 
 LAB = Path(paths.__file__).resolve().parent
@@ -62,6 +63,15 @@ def test_files_of_other_inventories_are_not_removed(inventory: Path, linked: boo
     output = clean(inventory, inventory / "hosts.yml")
     assert f"{inventory} has no link to lab/group_vars/all.yml" in output
     assert names(inventory) == sorted([*WRITTEN, *KEPT])
+
+
+@pytest.mark.parametrize("own", ["", "notes.txt\n"], ids=["of a run", "of the user"])
+def test_gitignore_is_removed_only_if_a_run_has_created_it(inventory: Path, own: str) -> None:
+    (inventory / "group_vars/all/lab.yml").symlink_to(LAB / "group_vars/all.yml")
+    (inventory / ".gitignore").write_text(own)
+    _git.ignore(inventory, "pki")
+    clean(inventory)
+    assert (inventory / ".gitignore").exists() == bool(own)
 
 
 def test_missing_inventory_is_ignored(tmp_path: Path) -> None:

@@ -29,7 +29,7 @@ def cluster(built, tmp_path):
 def diagnose(cluster, *options):
     before, run = state(cluster), cluster.playbook("diagnose", *options).ok()
     assert (state(cluster), run.changed) == (before, [])
-    [path] = cluster.inventory.glob("status/*")
+    [path] = cluster.inventory.glob("status/[!.]*")
     assert str(path) in run.output
     return run, texts(cluster.inventory / "status")
 

@@ -134,6 +134,7 @@ def test_mode_look_writes_only_its_memory(heal: Heal) -> None:
     assert code == 0, output
     assert "cancel: e2 answers again" in output
     assert sorted(path.name for path in heal.inventory.iterdir()) == [
+        ".gitignore",
         ".quorate-watch.json",
         "etcd_replaced.txt",
         "hosts.yml",

@@ -22,7 +22,7 @@ def built(tmp_path_factory):
     found.add_workers(1)
     found.playbook("site").ok()
     identity = ["-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false"]
-    for words in (["init"], ["add", "pki"], [*identity, "commit", "--message=keys"]):
+    for words in (["init"], ["add", "--force", "pki"], [*identity, "commit", "--message=keys"]):
         subprocess.run(["git", *words], cwd=found.inventory, check=True, capture_output=True)
     return found
 

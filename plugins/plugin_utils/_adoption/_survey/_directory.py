@@ -10,7 +10,7 @@ import tempfile
 from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 
 COPIES_DIRECTORY = ".replaced"
 """Ansible reads no directory whose name begins with a dot."""
@@ -37,6 +37,7 @@ def write(directory: str, files: Mapping[str, bytes | None]) -> str:
     copies = ""
     if old_files:
         parent = os.path.join(directory, COPIES_DIRECTORY)
+        _git.ignore(directory, COPIES_DIRECTORY)
         _local.make_private_directory(parent)
         copies = tempfile.mkdtemp(prefix=f"{format_timestamp()}-", dir=parent)
         _write_files(copies, old_files)

@@ -19,7 +19,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer, _keys
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale
@@ -116,6 +116,7 @@ def write(directory: str, keys: ClusterKeys, *, passphrase: str, record: _scale.
     shutil.rmtree(staging.directory, ignore_errors=True)
     try:
         _fill_store(staging, keys, passphrase=passphrase, record=record)
+        _authority.keep_out_of_git(target)
         os.rename(staging.directory, target)
         _files.sync_directory(os.path.dirname(target))
     except OSError as error:
@@ -137,6 +138,7 @@ def _fill_store(
     maker = _authority_apply.AuthorityMaker(store, settings)
 
     _local.make_private_directory(store.directory)
+    _git.ignore_file(store.directory)
     for name in (*keys.private, _authority.ENCRYPTION_KEYS):
         _local.make_private_directory(os.path.dirname(store.path(name)))
     for name, pem in keys.certificates.items():

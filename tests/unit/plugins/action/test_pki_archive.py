@@ -48,7 +48,7 @@ def save(folder: Path, *options: str, **arguments: Any) -> subprocess.CompletedP
 
 
 def archives(folder: Path) -> list[str]:
-    return sorted(path.name for path in (folder / "snapshots").iterdir())
+    return sorted(path.name for path in (folder / "snapshots").iterdir() if path.name != ".gitignore")
 
 
 def test_archive_is_saved_and_expired_ones_are_deleted(folder: Path) -> None:

@@ -80,7 +80,7 @@ def run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Run:
 
 def test_files_are_private(run: Run) -> None:
     result = run(directory=str(run.folder / "status"))
-    written = sorted((run.folder / "status").iterdir())
+    written = sorted((run.folder / "status").glob("status.*"))
     assert {path.name: path.stat().st_mode & 0o777 for path in written} == {"status.html": 0o600, "status.json": 0o600}
     assert json.loads(written[1].read_text(encoding="utf-8")) == result["report"]
     assert run.printed[0].startswith("BROKEN  production")
@@ -99,6 +99,7 @@ def test_default_folder_is_hidden_if_ansible_would_read_it_as_inventory(
     result = run(directory=str(run.folder / "inventory/status"))
     assert "warnings" not in result
     assert [str(path.relative_to(run.folder)) for path in sorted(run.folder.glob("inventory/*/*"))] == [
+        "inventory/.status/.gitignore",
         "inventory/.status/status.html",
         "inventory/.status/status.json",
     ]

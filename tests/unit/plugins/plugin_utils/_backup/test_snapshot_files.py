@@ -69,7 +69,7 @@ def test_valid_snapshot_is_stored_and_expired_ones_are_deleted(tmp_path: Path) -
     path, removed = receive(folder, snapshot(tmp_path / "one").read_bytes(), keep=2)
     assert (path, removed) == (str(folder / NAME), ["20261101T120000Z.db"])
     assert stat.S_IMODE(Path(path).stat().st_mode) == 0o600
-    assert sorted(entry.name for entry in folder.iterdir()) == ["20261102T120000Z.db", NAME, "mine.db"]
+    assert sorted(entry.name for entry in folder.iterdir()) == [".gitignore", "20261102T120000Z.db", NAME, "mine.db"]
 
 
 @pytest.mark.parametrize(
@@ -79,13 +79,14 @@ def test_invalid_file_is_deleted_and_older_snapshots_remain(tmp_path: Path, cont
     (tmp_path / NAME).write_text("older snapshot")
     with pytest.raises(_snapshot_files.SnapshotError, match="was deleted"):
         receive(tmp_path, content, keep=1)
-    assert [(entry.name, entry.read_text()) for entry in tmp_path.iterdir()] == [(NAME, "older snapshot")]
+    assert sorted(entry.name for entry in tmp_path.iterdir()) == [".gitignore", NAME]
+    assert (tmp_path / NAME).read_text() == "older snapshot"
 
 
 def test_snapshot_with_another_digest_than_reported_is_deleted(tmp_path: Path) -> None:
     with pytest.raises(_snapshot_files.SnapshotError, match="differs from the one that the host reported"):
         receive(tmp_path / "snapshots", snapshot(tmp_path / "one").read_bytes(), sha256="00")
-    assert list((tmp_path / "snapshots").iterdir()) == []
+    assert [entry.name for entry in (tmp_path / "snapshots").iterdir()] == [".gitignore"]
 
 
 def test_transfer_is_limited_to_the_free_space(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -93,7 +94,7 @@ def test_transfer_is_limited_to_the_free_space(tmp_path: Path, monkeypatch: pyte
     monkeypatch.setattr("shutil.disk_usage", lambda _path: usage)
     with pytest.raises(OSError, match="File too large"):
         receive(tmp_path, snapshot(tmp_path / "one").read_bytes())
-    assert [entry.name for entry in tmp_path.iterdir()] == ["one"]
+    assert sorted(entry.name for entry in tmp_path.iterdir()) == [".gitignore", "one"]
     (tmp_path / "later").write_bytes(bytes(5000))  # The limit no longer applies.
 
 

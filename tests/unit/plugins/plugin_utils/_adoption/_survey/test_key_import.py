@@ -51,9 +51,9 @@ def test_kill_leaves_no_pki_and_the_next_run_no_remains(tmp_path):
         _authority_apply.AuthorityMaker.carry_out = lambda _self: os.kill(os.getpid(), signal.SIGKILL)
         write(tmp_path / "pki", found)
     os.waitpid(child, 0)
-    assert os.listdir(tmp_path) == ["pki.importing"]
+    assert sorted(os.listdir(tmp_path)) == [".gitignore", "pki.importing"]
     assert len(write(tmp_path / "pki", found).read_encryption_keys()) == 1
-    assert os.listdir(tmp_path) == ["pki"]
+    assert sorted(os.listdir(tmp_path)) == [".gitignore", "pki"]
 
 
 def test_directory_with_other_keys_is_refused(tmp_path):
