@@ -1,4 +1,5 @@
 ---
+# These plays need no serial. A step with the key "each" in ../files/steps.yml takes its hosts one at a time.
 - name: Change etcd, and start control planes
   hosts: "{{ lookup('quorate.kubernetes.steps', 'etcd', want='hosts') }}"
   strategy: ansible.builtin.linear

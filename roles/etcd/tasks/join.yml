@@ -40,6 +40,7 @@
     unit: "{{ __etcd_this.unit }}"
     members: "{{ cluster_topology.etcd }}"
     assume_healthy: ["{{ inventory_hostname }}"]
+    state: present
 
 - name: Wait until the member is ready
   quorate.kubernetes.from_definition:

@@ -8,6 +8,7 @@ argument_specs:
       - Runs the units C(kube-apiserver), C(kube-controller-manager) and C(kube-scheduler), each as its own user.
       - Masters restart one at a time, because these steps have the key C(each) in C(playbooks/files/steps.yml).
       - The module C(api_servers_info) waits until the other API servers are ready. C(components) then restarts the unit, and waits until it is ready.
+      - The role workers restarts kubelet and the other components of their nodes, also one master at a time.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
   inventory:
     short_description: No tasks. Lists the variables to set in the inventory

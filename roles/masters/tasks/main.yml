@@ -2,6 +2,7 @@
 # Runs the units `kube-apiserver`, `kube-controller-manager` and `kube-scheduler`, each as its own user.
 # Masters restart one at a time, because these steps have the key `each` in `playbooks/files/steps.yml`.
 # The module `api_servers_info` waits until the other API servers are ready. `components` then restarts the unit, and waits until it is ready.
+# The role workers restarts kubelet and the other components of their nodes, also one master at a time.
 # Needs the facts `cluster_topology` and `host_observation`, and the certificates of the role pki.
 #
 # The work begins in playbooks/site.yml, and not here. It uses the role in these steps, between those of other roles.

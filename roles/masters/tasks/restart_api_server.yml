@@ -13,7 +13,7 @@
     hook_step: restart_api_servers
   when: "'before_host' in cluster_topology.hooks"
 
-- name: Restart the API server
+- name: Wait for the other API servers, and restart this one
   ansible.builtin.import_tasks: change_api_server.yml
 
 - name: Run the hook after_host

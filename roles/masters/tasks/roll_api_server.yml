@@ -3,7 +3,7 @@
   vars:
     __fail_on_lost_connection: true
   block:
-    - name: Restart the API server
+    - name: Check the etcd for Events, and restart the API server between its hooks
       ansible.builtin.import_tasks: restart_api_server.yml
   rescue:
     - name: Report the failure

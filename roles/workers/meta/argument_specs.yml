@@ -6,7 +6,7 @@ argument_specs:
     author: quorate.kubernetes contributors (@quorate)
     description:
       - Starts and restarts all components of a node, also on masters. It defines the units C(kubelet) and C(kube-proxy).
-      - The roles node, container_runtime, load_balancer and flannel define the other components.
+      - The roles node, container_runtime, load_balancer, flannel, monitoring and log_shipper define the other components.
       - The module C(components) writes their units and files. Masters restart one at a time, and then the workers in batches.
       - Needs the facts C(cluster_topology) and C(host_observation), and the certificates of the role pki.
   inventory:

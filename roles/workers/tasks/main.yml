@@ -1,6 +1,6 @@
 ---
 # Starts and restarts all components of a node, also on masters. It defines the units `kubelet` and `kube-proxy`.
-# The roles node, container_runtime, load_balancer and flannel define the other components.
+# The roles node, container_runtime, load_balancer, flannel, monitoring and log_shipper define the other components.
 # The module `components` writes their units and files. Masters restart one at a time, and then the workers in batches.
 # Needs the facts `cluster_topology` and `host_observation`, and the certificates of the role pki.
 #
