@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterable, Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     NOTE,
@@ -31,11 +31,11 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     for source, changes in changes_by_source.items():
         if changes:
             yield PreflightFinding(f"New versions from {source}: {', '.join(changes)}.", NOTE)
-    unused = [package for package in topology.get("named_versions", []) if package not in packages]
-    if unused and facts.applies_inventory:
-        yield PreflightFinding(f"cluster_versions names {', '.join(unused)}, which no host gets.", NOTE)
+    if facts.applies_inventory:
+        yield from _note_unused("cluster_versions", topology.get("named_versions", []), used=packages)
     if not facts.upgrades:
         return
+    yield from _note_unused("upgrade_only", topology["upgrade_only"], used=packages)
     held_back = [package for package in packages if topology["upgrade_versions"][package] != versions[package]]
     if held_back:
         listed = ", ".join(f"{package} {topology['upgrade_versions'][package]}" for package in held_back)
@@ -43,3 +43,9 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
             f"The limit leaves out masters or etcd members, so the run does not take the newer defaults {listed}.",
             NOTE,
         )
+
+
+def _note_unused(variable: str, named: Iterable[str], *, used: Collection[str]) -> Iterator[PreflightFinding]:
+    unused = [package for package in named if package not in used]
+    if unused:
+        yield PreflightFinding(f"{variable} names {', '.join(unused)}, which no host gets.", NOTE)

@@ -100,9 +100,12 @@ def test_site_ignores_upgrade_only(reach):
     assert reach(upgrade_only=["runc"], **MIXED).describe_gaps(upgrades=False) == []
 
 
-def test_preflight_notes_a_version_that_nothing_uses(reach):
-    topology = reach(cluster_versions={"runc": "9.0.0", "traefik": "9.0.0"}).topology
-    [note] = _new_versions.check(PreflightFacts(topology, {}, applies_inventory=True))
+@pytest.mark.parametrize(
+    "settings", [{"cluster_versions": {"runc": "9.0.0", "traefik": "9.0.0"}}, {"upgrade_only": ["runc", "traefik"]}]
+)
+def test_preflight_notes_a_package_that_nothing_uses(reach, settings):
+    facts = PreflightFacts(reach(**settings).topology, {}, applies_inventory=True, upgrades=True)
+    [note] = _new_versions.check(facts)
     assert ("traefik" in note.text, "runc" in note.text) == (True, False)
 
 
