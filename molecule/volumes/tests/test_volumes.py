@@ -163,8 +163,10 @@ def test_only_the_annotation_of_a_pod_leaves_its_volume_out(reader, kubectl):
     reader.type("kubectl delete deployment/cache pvc/cache --namespace=shop --cascade=foreground")
     output = reader.type(f"velero restore create --from-backup={backup} --selector=app=cache --wait").output
     assert "with status: Completed." in output
+    assert kubectl("get", *claim, "--output=jsonpath={.status.phase}") == "Pending"
+    reader.follow("velero-rebind")
     reader.type(WAIT_FOR_CACHE)
-    assert reader.type("kubectl exec deployment/cache --namespace=shop -- ls /data").output == ""
+    assert reader.type("kubectl exec deployment/cache --namespace=shop -- cat /data/file").output == "cached\n"
     # The claim is a new one, of which Velero has no copy.
     assert list_findings(reader) == []
     reader.type("kubectl delete deployment/cache pvc/cache --namespace=shop --cascade=foreground")
