@@ -45,7 +45,7 @@ def find_inputs(variables: Mapping[str, Any], *, own_texts: list[str], other_tex
     pending: list[tuple[Any, bool]] = [(own_texts, True), (other_texts, False)]
     while pending:
         value, is_own = pending.pop()
-        names = _references.list_words(value) if is_own else _references.list_names(value)
+        names = set(_references.list_words(value)) if is_own else _references.list_names(value)
         if names is None or not (is_own or NOT_COMPARED.isdisjoint(names)):
             return None
         values = {name: variables.get(name) for name in names - inputs - _references.WITHOUT_EXPRESSIONS}

@@ -82,8 +82,7 @@ class PartDefinition:
         self._name = name
         self._variables = _build_variables(action, PARTS[name], task_vars)
         self._expression = _ansible.trust_as_template(f"{{{{ {PARTS[name].variable} }}}}")
-        self._templates = _in_roles.RoleTemplates(action, self._variables)
-        self._unsaved: dict[str, Any] | None = None
+        self._unsaved: tuple[dict[str, Any], _templates.Templates] | None = None
 
     def get_arguments(self) -> dict[str, Any]:
         """Return the part as plain data, with rendered templates. It is evaluated unless an earlier task has saved it."""
@@ -91,7 +90,7 @@ class PartDefinition:
         if saved is not None:
             return saved
         self._unsaved = self._evaluate()
-        return self._unsaved
+        return self._unsaved[0]
 
     def save(self) -> None:
         """Keep the part for later tasks."""
@@ -100,20 +99,25 @@ class PartDefinition:
         is_preview = _journal.get_phase(self._variables) == _journal.PREVIEW
         if not self._unsaved or not HOOKS_AROUND_THE_RUN.issuperset(hooks) or is_preview:
             return
+        arguments, templates = self._unsaved
         inputs = _definition_store.find_inputs(
             self._variables,
-            own_texts=[self._expression, *self._templates.own_sources],
-            other_texts=self._templates.other_sources,
+            own_texts=[self._expression, *templates.own_sources],
+            other_texts=templates.other_sources,
         )
         if inputs is not None:
-            _definition_store.save(self._name, self._unsaved, variables=self._variables, inputs=inputs)
+            _definition_store.save(self._name, arguments, variables=self._variables, inputs=inputs)
 
-    def _evaluate(self) -> dict[str, Any]:
-        arguments: dict[str, Any] = _in_roles.evaluate(self._action._templar, self._expression, self._variables)
+    def _evaluate(self) -> tuple[dict[str, Any], _templates.Templates]:
+        """Return the arguments, and what has rendered their templates."""
+        variables = dict(self._variables)
+        _in_roles.evaluate_reused(self._action._templar, self._expression, variables)
+        templates = _in_roles.RoleTemplates(self._action, variables)
+        arguments: dict[str, Any] = _in_roles.evaluate(self._action._templar, self._expression, variables)
         if PARTS[self._name].has_components:
-            arguments["components"], _parsed = _component_definitions.parse(arguments["components"], self._templates)
-            arguments["files"] = _component_definitions.render_files(arguments.get("files", ()), self._templates)
-        return arguments
+            arguments["components"], _parsed = _component_definitions.parse(arguments["components"], templates)
+            arguments["files"] = _component_definitions.render_files(arguments.get("files", ()), templates)
+        return arguments, templates
 
 
 def _build_variables(action: ActionBase, part: Part, task_vars: Mapping[str, Any]) -> dict[str, Any]:

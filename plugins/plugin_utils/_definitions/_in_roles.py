@@ -30,9 +30,28 @@ def add_role_variables(
     return _expressions.with_vars({**_expressions.load_role_variables(*roles), **variables, **overriding})
 
 
+def evaluate_reused(templar: Any, expression: str, variables: dict[str, Any]) -> None:
+    """Replace the variables of roles that an expression of the collection needs several times by their values.
+
+    Ansible would evaluate them again at each use. What the user has set stays as it is written.
+    """
+    of_roles = {name: value for name, value in variables.items() if _expressions.is_of_role(name, value)}
+    for name, count in _references.count_words([expression], of_roles).items():
+        text = of_roles.get(name)
+        if count == 1 or not isinstance(text, str) or _expressions.is_plain(text):
+            continue
+        # This host may not need it. If it does, the expression fails with the same error.
+        with contextlib.suppress(AnsibleError, RecursionError):
+            value = _evaluate(templar, text, variables)
+            # ansible-core 2.18 would evaluate a value that looks like an expression.
+            if _expressions.is_plain(value):
+                variables[name] = value
+
+
 def evaluate(templar: Any, expression: str, variables: dict[str, Any]) -> Any:
     """Return the value of an expression as plain data."""
-    return _add_missing_defaults(functools.partial(_evaluate, templar, expression), variables, templar=templar)
+    render = functools.partial(_evaluate, templar, expression)
+    return to_plain(_add_missing_defaults(render, variables, templar=templar))
 
 
 def _evaluate(templar: Any, expression: str, variables: dict[str, Any]) -> Any:
@@ -40,7 +59,7 @@ def _evaluate(templar: Any, expression: str, variables: dict[str, Any]) -> Any:
     variables_of_the_task = templar.available_variables
     templar.available_variables = variables
     try:
-        return to_plain(templar.template(expression))
+        return templar.template(expression)
     finally:
         templar.available_variables = variables_of_the_task
 

@@ -9,6 +9,7 @@ unknown.
 
 from __future__ import annotations
 
+import collections
 import functools
 import re
 from collections.abc import Iterable, Mapping
@@ -79,24 +80,32 @@ def list_printed(text: str) -> set[str]:
     return printed.difference(node.name for node in template.find_all(nodes.Name) if node.ctx != "load")
 
 
-def list_words(value: Any) -> set[str]:
+def list_words(value: Any) -> list[str]:
     """Return the words in the expressions of a value of the roles. All variables that it reads are among them.
 
     This holds only for the texts of the collection, for which the parser would take half as long as the evaluation.
     """
     texts = filter(_jinja.is_template, _jinja.list_texts(value))
-    return set(_WORD.findall(" ".join(texts)))
+    return _WORD.findall(" ".join(texts))
 
 
-def find_words(texts: Iterable[str], variables: Mapping[str, Any]) -> set[str]:
-    """Return the words in some texts of the roles, and in those of these variables of the roles that they use."""
-    words: set[str] = set()
-    pending: list[Any] = list(texts)
-    while pending:
-        new_words = list_words(pending.pop()) - words
-        pending += [variables[word] for word in new_words if word in variables]
-        words |= new_words
-    return words
+def count_words(texts: Iterable[str], variables: Mapping[str, Any]) -> dict[str, int]:
+    """Count the words in some texts of the roles, and in those of these variables of the roles that they use.
+
+    A variable comes after those that it uses.
+    """
+    counts: collections.Counter[str] = collections.Counter()
+    order = []
+
+    def visit(value: Any) -> None:
+        for word in list_words(value):
+            counts[word] += 1
+            if counts[word] == 1:
+                visit(variables.get(word))
+                order.append(word)
+
+    visit(list(texts))
+    return {word: counts[word] for word in order}
 
 
 @functools.cache  # hosts share the expressions of their groups

@@ -73,7 +73,6 @@ class Templates:
         self._action = action
         self._variables = task_vars
         self._search_path = search_path
-        self._shared_templar: Any = None
         self.own_sources: list[str] = []
         """The texts of the collection's templates that were rendered."""
         self.other_sources: list[str] = []
@@ -86,14 +85,9 @@ class Templates:
             raise AnsibleActionFail(
                 f"{path} contains a private key, so it is not sent to a host as a template. Correct the variable that names it."
             )
-        is_own = _is_own(path)
-        sources = self.own_sources if is_own else self.other_sources
+        sources = self.own_sources if _is_own(path) else self.other_sources
         sources.append(content)
-        # Each new templar looks for its filters again. Only one of its own finds the files beside a template.
-        if is_own and "{% include" not in content:
-            templar = self._shared_templar = self._shared_templar or self._create_templar(str(ROLES))
-        else:
-            templar = self._create_templar(os.path.dirname(path))
+        templar = self._create_templar(os.path.dirname(path))
         try:
             return self._render(templar, content, {**_build_template_variables(name, path), **self._variables})
         except AnsibleError as error:

@@ -44,4 +44,4 @@ def _list_words_of_definition(definition: str, roles: tuple[str, ...]) -> set[st
     paths = [path for role in roles for path in _templates.ROLES.glob(f"{role}/templates/*")]
     texts = [f"{{{{ {definition} }}}}", *(path.read_text("utf-8") for path in paths)]
     variables = {name: value for role in roles for name, value in _role_files.load_variables(role).items()}
-    return _references.find_words(texts, variables)
+    return set(_references.count_words(texts, variables))

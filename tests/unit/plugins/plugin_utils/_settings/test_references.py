@@ -51,6 +51,24 @@ def test_other_reads_are_unknown(text):
     assert _references.find_reads(text, VARIABLES) is None
 
 
+def test_variables_come_after_those_that_they_use():
+    counts = _references.count_words(["{{ flags }} {{ missing.base }}"], VARIABLES)
+    known = [(name, count) for name, count in counts.items() if name != "https"]
+    assert known == [("base", 1), ("port", 2), ("address", 1), ("flags", 1), ("missing", 1)]
+
+
+@pytest.mark.parametrize(
+    ("text", "printed"),
+    [
+        ("{{ port }} {{ base | default(1) }} {% if a %}{{ b }}{% endif %}", {"port"}),
+        ("{% set port = 1 %}{{ port }}", set()),
+        ("{% extends 'other.j2' %}{{ port }}", set()),
+    ],
+)
+def test_variables_that_a_template_is_certain_to_need(text, printed):
+    assert _references.list_printed(text) == printed
+
+
 def test_words_of_the_roles_include_all_their_variables():
     for name, value in _expressions.load_all_role_variables().items():
-        assert _references.list_words(value).issuperset(_jinja.list_variables(value)), name
+        assert set(_references.list_words(value)).issuperset(_jinja.list_variables(value)), name
