@@ -5,6 +5,7 @@ scenario:
   test_sequence:
     - dependency
     - create
+    - verify terraform
     - verify
     - verify ../shared/installed
     - verify ../shared/secrets
