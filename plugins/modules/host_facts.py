@@ -420,7 +420,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _overrides,
     _reboot_observe,
     _runtime_damage,
-    _shortages,
     _token_issuers,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
@@ -441,7 +440,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _pod_dns
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _pod_dns, _shortages
 
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Report
