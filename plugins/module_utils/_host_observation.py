@@ -241,6 +241,7 @@ class PodNetwork(_PodNetwork, total=False):
     """The subnet of this node's pods, and whether they reach other nodes."""
 
     subnet_ipv6: str
+    drop_policy: str  # the variant of iptables that confines its pods; only if one is known
     tunnel: Tunnel  # only for the playbook status
 
 

@@ -289,6 +289,7 @@ ansible_facts:
             - The C(subnet) of the node. C(stale) says why its pods need new addresses. Null if the host has no subnet.
             - With O(probe_network), C(silent) has the subnets of the nodes that did not answer. C(confined) is true if nodes answer the host, but
               none of its pods. C(tunnel) describes the interface of vxlan. With dual stack there is C(subnet_ipv6).
+            - C(drop_policy) is the variant of iptables that drops the packets of confined pods, if one is known.
           returned: always
           type: dict
           sample: {subnet: 10.244.3.0/24, stale: its Node was deleted, silent: [], confined: false}

@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network i
     _model,
     _pods,
     _reservations,
+    _rules,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import KernelNetwork
 
@@ -74,6 +75,8 @@ def observe(
         "silent": sorted(peers[peer] for peer in silent),
         "confined": _are_pods_confined(own_subnet, peers.keys() - silent),
     }
+    if section["confined"] and (program := _rules.find_hidden_drop_policy(4)):
+        section["drop_policy"] = program
     if own_ipv6:
         section["subnet_ipv6"] = own_ipv6[0]
     if probe:

@@ -24,6 +24,8 @@ NFTABLES_SCRIPT = "/etc/kubernetes/flanneld/nftables-mode.sh"
 """It adds the rules that flanneld lacks with flannel_mode: nftables."""
 CNI_FILE = "/etc/cni/net.d/10-flannel.conflist"
 
+IPTABLES_VARIANTS = ("iptables-legacy", "iptables-nft", "ip6tables-legacy", "ip6tables-nft")
+
 MIN_IPV6_MTU = 1280
 UNICAST_MAC = re.compile(r"(?!(00:){5}00)[0-9a-f][02468ace](:[0-9a-f]{2}){5}")
 VXLAN_TUNNEL = re.compile(r"flannel(-v6)?\.\d+")

@@ -13,11 +13,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http, _polling
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _polling
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
 
 IPTABLES = {4: "iptables", 6: "ip6tables"}
 FAMILIES = {4: "ip", 6: "ip6"}
+LEGACY_TABLES = {4: "/proc/net/ip_tables_names", 6: "/proc/net/ip6_tables_names"}
 
 RESYNC_SECONDS = 6.0
 """flanneld restores its rules of iptables every 5 s. It never restores those of nftables."""
@@ -70,6 +71,26 @@ def find_missing_script_rules(subnets: _model.NodeSubnets, *, forwards: bool) ->
         rules = list_iptables_chain(version, "filter", "FORWARD") or ""
         if "-P FORWARD DROP" in rules and lacks_jump(version, "filter", "FORWARD", "FLANNEL-ACCEPT"):
             yield Difference(f"{IPTABLES[version]} drops the packets that the node forwards", _effects.CUT_OFF)
+
+
+def find_hidden_drop_policy(version: int) -> str:
+    """Return the other variant of iptables, such as C(iptables-legacy), if it drops forwarded packets.
+
+    The kernel applies the rules of both variants, but flanneld accepts the packets of pods only in one.
+    """
+    program = IPTABLES[version]
+    description = _read_output(program, "--version")
+    if description is None:
+        return ""
+    if "nf_tables" not in description:
+        other = f"{program}-nft"
+    elif b"filter" in (_files.read_file(LEGACY_TABLES[version]) or b""):
+        other = f"{program}-legacy"
+    else:
+        # The program would load the table into the kernel.
+        return ""
+    rules = _read_output(other, "--wait", "2", "--list-rules", "FORWARD") or ""
+    return other if "-P FORWARD DROP" in rules else ""
 
 
 def run_script() -> None:

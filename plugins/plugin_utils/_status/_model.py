@@ -81,6 +81,7 @@ class HostState:
         tunnel: its interface of vxlan.
         silent: subnets of other nodes that do not answer it.
         confined: whether its pods get no answer from nodes that answer the host.
+        drop_policy: the variant of iptables that drops their packets; empty if none is known.
         obstacles: what other software has set up against its pods, a sentence each.
         events_trouble: what its member of the etcd for Events reports; empty if it is healthy, or does not answer.
         events_quorum: whether this member has a quorum.
@@ -121,6 +122,7 @@ class HostState:
     tunnel: VxlanTunnel | None = None
     silent: tuple[str, ...] = ()
     confined: bool = False
+    drop_policy: str = ""
     obstacles: tuple[str, ...] = ()
     events_trouble: str = ""
     events_quorum: bool = False

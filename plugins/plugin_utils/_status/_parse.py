@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._mo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Unit
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import IPTABLES_VARIANTS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
@@ -209,6 +210,8 @@ def _add_pod_network(
         tunnel=_parse_tunnel(network["tunnel"]) if "tunnel" in network else None,
         silent=_sanitize_texts(network["silent"]),
         confined=bool(network["confined"]),
+        # It becomes part of a command.
+        drop_policy=network["drop_policy"] if network.get("drop_policy") in IPTABLES_VARIANTS else "",
         obstacles=tuple(_problem.strip_unprintable(obstacle.text) for obstacle in obstacles),
     )
 

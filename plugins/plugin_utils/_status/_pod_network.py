@@ -131,14 +131,17 @@ def check_connectivity(facts: ClusterFacts) -> Iterator[StatusFinding]:
     yield from _check_partitions(facts, node_by_subnet)
 
     smoke_test = format_playbook(facts, "smoke_test")
-    confined = tuple(name for name in node_by_subnet.values() if facts.hosts[name].confined)
-    if confined:
-        what = (
-            f"pods on {show_hosts(confined)} do not reach other nodes: "
-            "a firewall may drop forwarded packets, or a network policy forbids it"
-        )
-        # Only a warning, because a network policy may be meant to do this.
-        yield StatusFinding(WARNING, NETWORK, what, smoke_test, confined)
+    confined = [(facts.hosts[name].drop_policy, name) for name in node_by_subnet.values() if facts.hosts[name].confined]
+    for program, names in group_hosts(confined).items():
+        what = f"pods on {show_hosts(names)} do not reach other nodes"
+        if program:
+            cause = f"the chain FORWARD of {program} has the policy DROP, which the command iptables does not show"
+            command = format_ssh(facts, names, f"sudo {program} --policy FORWARD ACCEPT")
+            yield StatusFinding(BROKEN, NETWORK, f"{what}: {cause}", command, names)
+        else:
+            cause = "a firewall may drop forwarded packets, or a network policy forbids it"
+            # Only a warning, because a network policy may be meant to do this.
+            yield StatusFinding(WARNING, NETWORK, f"{what}: {cause}", smoke_test, names)
     for obstacle, names in group_hosts_by(facts, lambda host: host.obstacles).items():
         yield StatusFinding(WARNING, NETWORK, f"{show_hosts(names)}: {obstacle}", smoke_test, names)
 

@@ -437,6 +437,14 @@ def subnets(**silent: str) -> dict[str, Any]:
             id="only pods get no answer",
         ),
         pytest.param(
+            {"hosts": {"w1": {"subnet": "1", "confined": True, "drop_policy": "iptables-legacy"}}},
+            [
+                "b network: pods on w1 do not reach other nodes: "
+                "the chain FORWARD of iptables-legacy has the policy DROP, which the command iptables does not show"
+            ],
+            id="the other variant of iptables drops their packets",
+        ),
+        pytest.param(
             {"nodes": {"w1": {"waits_for_cloud": True}}},
             ["w nodes: the cloud controller manager has not initialized w1, so no pods start there"],
             id="no cloud controller manager",
