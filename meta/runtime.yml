@@ -27,6 +27,8 @@ action_groups:
     - component_plan
     - components
     - components_info
+    - connection_check
+    - connection_probe
     - diagnosis
     - drill
     - encrypted_objects

@@ -25,6 +25,8 @@
 
 - name: Install binaries and certificates
   import_playbook: stages/prepare.yml
+- name: Check the ports of new hosts
+  import_playbook: stages/check_ports.yml
 - name: Plan the changes
   import_playbook: stages/plan.yml
 - name: Save an etcd snapshot, if anything is restarted
@@ -34,6 +36,8 @@
   import_playbook: stages/control_plane.yml
 - name: Change the nodes
   import_playbook: stages/nodes.yml
+- name: Check the network of new hosts
+  import_playbook: stages/check_network.yml
 - name: Apply pools, labels and add-ons
   import_playbook: stages/finish.yml
 

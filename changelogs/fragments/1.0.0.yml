@@ -7,6 +7,7 @@ release_summary: |
   If a development version has built your cluster, follow docs/development-versions.md.
 major_changes:
   - Build - ``site`` builds a cluster with containerd, CRI-O or Docker, and with flannel or your own CNI. Dual stack and a virtual API address are optional.
+  - Network - a run that adds hosts checks their ports and their pod network, and names what a firewall blocks.
   - Settings - flags and configuration are checked against upstream's schemas. New clusters enforce NetworkPolicies, and reserve memory and CPU.
   - Applications - local volumes, LoadBalancer addresses, Gateway API and Ingress are built in. The inventory can name your own add-ons and Helm charts.
   - Hosts - playbooks add, reboot, remove, expel and reset hosts, and replace dead etcd members.

@@ -1,10 +1,12 @@
 ---
+# The cluster is built behind a security group.
 # Two of three masters lose their power. The cluster is recovered from the third, and then they return. Finally all get new addresses.
 scenario:
   name: recovery
   test_sequence:
     - create
     - side_effect prepare.yml
+    - verify firewall
     - converge
     - verify
     - verify last

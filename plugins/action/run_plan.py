@@ -9,12 +9,14 @@ import dataclasses
 from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections import _paths
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
@@ -96,11 +98,20 @@ class Planner:
         return dataclasses.replace(
             plan,
             survey=survey,
+            connections=self._plan_connections(observations, absent=survey.absent),
             programs=_model.Binaries(),
             changes=_model.Changes(),
             order=_model.Order(),
             decided=decided,
         )
+
+    def _plan_connections(self, observations: Mapping[str, Observation], *, absent: _model.Hosts) -> _model.Connections:
+        new = [name for name, observation in observations.items() if _paths.is_new(self._topology, name, observation)]
+        # A preview starts no listeners, and opens no firewall.
+        if self._check_mode or not new or not boolean(self._hostvars[new[0]].get("cluster_network_check", True)):
+            return _model.Connections()
+        unreachable = {*absent, *_memory.read().silent}
+        return _decide.plan_connections(self._topology, new, observed=observations, unreachable=unreachable)
 
     def _read_nodes_to_rebuild(self, playbook: _model.Playbook, observations: Mapping[str, Observation]) -> list[str]:
         named = _runtime_rebuild.read_names(self._task_vars)

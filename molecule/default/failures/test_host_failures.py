@@ -209,7 +209,7 @@ def test_worker_joins_while_another_is_down(
     group_hosts: Callable[[str], list[str]],
     not_recovered_since: Callable[[datetime.datetime], list[str]],
 ) -> None:
-    """A run with `--limit` does not contact the other workers."""
+    """A run with `--limit` does not need the other workers, and its check of the network does not blame a dead one."""
     new_worker, failed_worker = group_hosts("workers")[:2]
     run_lab_command("kill", failed_worker)
     try:

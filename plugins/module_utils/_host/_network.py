@@ -9,19 +9,17 @@ They are read from the kernel, because small images lack the program ip.
 from __future__ import annotations
 
 import contextlib
-import errno
 import ipaddress
 import os
 import select
-import selectors
 import socket
 import struct
 import sys
 import time
 from collections.abc import Callable, Iterable
-from typing import TypeVar
+from typing import BinaryIO, TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _netlink
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _netlink, _tcp
 
 _LISTENING_STATES = {"tcp": "0A", "udp": "07"}
 _ADVERTISED_GATEWAY = 0x40002  # RTF_ADDRCONF and RTF_GATEWAY
@@ -172,24 +170,8 @@ def find_unresponsive(targets: Iterable[str], *, port: int, timeout: float) -> s
 
     A refusal is an answer: it has travelled both ways.
     """
-    unresponsive = set(targets)
-    with contextlib.ExitStack() as sockets, selectors.DefaultSelector() as selector:
-        for target in unresponsive:
-            client = sockets.enter_context(socket.socket())
-            client.setblocking(False)
-            with contextlib.suppress(OSError):
-                try:
-                    client.connect((target, port))
-                except BlockingIOError:
-                    selector.register(client, selectors.EVENT_WRITE, (client, target))
-        deadline = time.monotonic() + timeout
-        while selector.get_map() and time.monotonic() < deadline:
-            for key, _events in selector.select(deadline - time.monotonic()):
-                client, target = key.data
-                selector.unregister(client)
-                if client.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR) in (0, errno.ECONNREFUSED):
-                    unresponsive.discard(target)
-    return unresponsive
+    outcomes = _tcp.try_endpoints([(target, port) for target in targets], timeout=timeout)
+    return {target for (target, _port), outcome in outcomes.items() if outcome == _tcp.SILENT}
 
 
 def call_in_namespace(namespace: str, function: Callable[[], Result]) -> Result:
@@ -212,3 +194,18 @@ def call_in_namespace(namespace: str, function: Callable[[], Result]) -> Result:
     # Only this thread changes its namespace.
     with concurrent.futures.ThreadPoolExecutor(1) as executor:
         return executor.submit(enter).result()
+
+
+def create_namespace() -> BinaryIO:
+    """Return the file of a new network namespace. It has no name, so the kernel removes it when the file is closed."""
+    import concurrent.futures
+    import ctypes
+
+    def create() -> BinaryIO:
+        libc = ctypes.CDLL(None, use_errno=True)
+        if libc.unshare(_CLONE_NEWNET) != 0:
+            raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+        return open("/proc/thread-self/ns/net", "rb")
+
+    with concurrent.futures.ThreadPoolExecutor(1) as executor:
+        return executor.submit(create).result()

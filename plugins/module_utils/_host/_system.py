@@ -22,7 +22,12 @@ import sys
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
+    _files,
+    _host,
+    _network,
+    _temporary_listeners,
+)
 
 if TYPE_CHECKING:
     from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import (
@@ -104,8 +109,12 @@ def has_cloud_setup(links: str = CLOUD_SETUP) -> bool:
 
 
 def _list_listeners(protocol: str) -> list[Listener]:
+    # Those that a killed run has left are not in the way, because the next run ends them.
+    own_ports = _temporary_listeners.read_ports() if protocol == "tcp" else []
     return [
-        {"protocol": protocol, "address": address, "port": port} for address, port in _network.list_listeners(protocol)
+        {"protocol": protocol, "address": address, "port": port}
+        for address, port in _network.list_listeners(protocol)
+        if port not in own_ports
     ]
 
 

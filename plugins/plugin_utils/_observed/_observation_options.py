@@ -17,6 +17,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall, _selinux
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
+from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import UNCHECKED_FILE
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
@@ -91,7 +92,13 @@ def build_change_options(topology: Topology, name: str, read_setting: SettingRea
         "features": host["requirements"]["features"],
         "modules": host["expects"]["modules"],
         # A member without a write-ahead log has no data, even if etcd has created other files there.
-        "probes": [f"{log_directory}/wal", "/etc/NetworkManager", "/etc/redhat-release", *KUBEADM_TRACES],
+        "probes": [
+            f"{log_directory}/wal",
+            "/etc/NetworkManager",
+            "/etc/redhat-release",
+            UNCHECKED_FILE,
+            *KUBEADM_TRACES,
+        ],
         "programs_directory": os.path.dirname(os.path.dirname(topology["binaries"]["kubernetes"])),
         "services": [*topology["components"], _firewall.FIREWALLD],
     }

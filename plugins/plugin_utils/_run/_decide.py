@@ -25,6 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observati
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections import _paths
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import BOOTSTRAP
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets
@@ -269,6 +270,19 @@ def _has_options(topology: Topology, name: str, observation: Observation) -> boo
     running = set(observation["components"]) & set(topology["components"])
     options = (kinds | running) - {"etcd", "etcd_events", "etcd_spare", UPLOAD_KIND, _rollout_plan.EVENTS}
     return "node" not in kinds and bool(options)
+
+
+def plan_connections(
+    topology: Topology, new: Sequence[str], *, observed: Collection[str], unreachable: Collection[str]
+) -> _model.Connections:
+    """Choose the hosts that check the network for the new ones."""
+    peers = _paths.choose_peers(topology, new)
+    return _model.Connections(
+        new=new,
+        hosts=[name for name in peers if name in observed],
+        outside=[name for name in peers if name not in observed and name not in unreachable],
+        peers=peers,
+    )
 
 
 def plan_binaries(lacking: Sequence[str], *, in_use: bool) -> _model.Binaries:

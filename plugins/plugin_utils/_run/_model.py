@@ -113,6 +113,16 @@ class Survey:
 
 
 @dataclasses.dataclass(frozen=True)
+class Connections:
+    """The hosts that try connections to each other, because some of them are new."""
+
+    new: Hosts = ()  # they lack etcd, the API server or kubelet, or have not passed the check since they did
+    hosts: Hosts = ()  # these, and their observed peers
+    outside: Hosts = ()  # their peers outside of the limit
+    peers: Mapping[str, Hosts] = dataclasses.field(default_factory=dict)  # of all of them
+
+
+@dataclasses.dataclass(frozen=True)
 class Binaries:
     """The hosts that lack binaries."""
 
@@ -244,6 +254,7 @@ class Plan:
 
     cluster: ClusterHosts = ClusterHosts()
     survey: Survey = dataclasses.field(default_factory=Survey)
+    connections: Connections = dataclasses.field(default_factory=Connections)
     programs: Binaries = Binaries()
     changes: Changes = dataclasses.field(default_factory=Changes)
     order: Order = dataclasses.field(default_factory=Order)
@@ -261,6 +272,7 @@ def parse(data: Mapping[str, Any]) -> Plan:
     return Plan(
         cluster=_parse_cluster(data["cluster"]),
         survey=Survey(**data["survey"]),
+        connections=Connections(**data["connections"]),
         programs=Binaries(**data["programs"]),
         changes=_parse_changes(data["changes"]),
         order=_parse_order(data["order"]),

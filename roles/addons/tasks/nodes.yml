@@ -23,6 +23,6 @@
       ansible.builtin.add_host:
         name: "{{ item }}"
         groups: workers_left_out
-        __addons_reason: "{{ __addons_ready.not_ready[cluster_topology.hosts[item].name] }}"
+        __cluster_reason: "{{ __addons_ready.not_ready[cluster_topology.hosts[item].name] }}"
       loop: "{{ __addons_late }}"
       changed_when: false

@@ -32,6 +32,9 @@ cluster_service_network_ipv6: ""
 # The pod network. With none, you bring a CNI of your own. It cannot change later. See docs/network.md#use-cilium-calico-or-another-cni.
 cluster_network: flannel
 
+# Whether a run that adds hosts checks their ports and their pod network. See docs/hosts.md#how-a-run-checks-the-network.
+cluster_network_check: true
+
 # Whether nodes run kube-proxy. Turn it off only if your own CNI replaces it.
 cluster_kube_proxy: true
 

@@ -254,6 +254,12 @@ argument_specs:
           - Whether nodes run kube-proxy. Turn it off only if your own CNI replaces it.
         type: bool
         default: true
+      cluster_network_check:
+        description:
+          - Whether a run that adds hosts checks their ports and their pod network. See docs/hosts.md#how-a-run-checks-the-network.
+          - Turn it off only if your network blocks one of these connections on purpose.
+        type: bool
+        default: true
       cluster_network_policy:
         description:
           - Whether kube-network-policies enforces NetworkPolicies. See docs/network.md#enforce-networkpolicies.

@@ -1,4 +1,4 @@
 ---
 - name: Report why the worker was left out
   quorate.kubernetes.left_out:
-    reason: "{{ __addons_reason if __addons_reason is defined else __cluster_failure }}"
+    reason: "{{ __cluster_reason if __cluster_reason is defined else __cluster_failure }}"

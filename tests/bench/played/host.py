@@ -20,12 +20,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _reboot_observe,
     _token_issuers,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import UNCHECKED_FILE
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _member_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
 from tests import observations
-from tests.bench.played import witness
+from tests.bench.played import connections, witness
 from tests.bench.played.api import API_SERVER, Server
 from tests.bench.played.etcd import EVENTS, INSTANCES, OBJECTS
 from tests.bench.played.machine import CHECK, Failure
@@ -56,6 +57,9 @@ class Host(Server):
 
     def witness(self, given):
         return {"testimony": witness.testify(self, given["question"])}
+
+    def connection_probe(self, given):
+        return {"answer": connections.take_step(self, given)}
 
     def host_facts(self, given):
         state = self.state
@@ -100,6 +104,8 @@ class Host(Server):
             "space": dict.fromkeys(("/opt", "/var/lib", "/etc"), FREE),
             "unmanaged_services": [],
         }
+        if state.get("unchecked"):
+            observation["probes"][UNCHECKED_FILE] = "filled"
         if "kubelet" in state["components"]:
             observation["outdated_pods"] = state.get("outdated_pods", {})
         if state.get("trusted_cas"):

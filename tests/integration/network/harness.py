@@ -118,8 +118,8 @@ class Node(Namespace):
         self.write("/run/flannel.conflist", json.dumps(CNI))
         self.write("/run/sandboxes.json", "{}")
 
-    def call(self, function):
-        self.process.stdin.write(json.dumps([function, self.flanneld.pid]) + "\n")
+    def call(self, function, *arguments):
+        self.process.stdin.write(json.dumps([function, self.flanneld.pid, *arguments]) + "\n")
         self.process.stdin.flush()
         return json.loads(self.process.stdout.readline())
 

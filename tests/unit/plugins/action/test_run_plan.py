@@ -13,8 +13,8 @@ from tests.observations import NETWORK
 TOPOLOGY = {
     "run": "7",
     "hosts": {
-        "m1": {"kinds": ["etcd", "master", "node", "containerd"]},
-        "w1": {"kinds": ["worker", "node", "containerd"]},
+        "m1": {"kinds": ["etcd", "master", "node", "containerd"], "expects": observations.EXPECTS},
+        "w1": {"kinds": ["worker", "node", "containerd"], "expects": observations.EXPECTS},
     },
     "in_use": ["m1", "w1"],
     "etcd": ["m1"],
@@ -26,7 +26,7 @@ TOPOLOGY = {
     "has_cloud_provider": False,
     "network": NETWORK,
     "pools": {},
-    "api": {"virtual_address": ""},
+    "api": {"virtual_address": "", "port": 6443},
     "components": [],
     "versions": {},
 }

@@ -1,0 +1,83 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Action plugin of the module connection_check. It judges the answers to connection_probe. No host is contacted."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, ClassVar
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections import _answers, _gaps, _verdict
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections._answers import Failure
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+
+HEADINGS = {
+    _answers.PORTS: "The network blocks connections that the cluster needs. No component was started or restarted.",
+    _answers.NETWORK: "The new hosts run, but have not passed the check of the network.",
+}
+REPEAT = "Then run the same command again. See docs/hosts.md#how-a-run-checks-the-network."
+MAX_SHOWN_UNCHECKED = 3
+
+
+def _format_report(
+    stage: str, failures: Sequence[Failure], unchecked: Mapping[str, str], plan: _model.Connections
+) -> str:
+    sentences, remedies = _verdict.describe(failures, plan.peers)
+    names = sorted(unchecked)
+    sentences += [f"{name} could not be checked: {unchecked[name]}" for name in names[:MAX_SHOWN_UNCHECKED]]
+    if names[MAX_SHOWN_UNCHECKED:]:
+        sentences.append(f"{show_hosts(names[MAX_SHOWN_UNCHECKED:])} could not be checked either.")
+    if names:
+        remedies.append("Repair the hosts that could not be checked.")
+    return "\n".join([HEADINGS[stage], *(f"- {sentence}" for sentence in sentences), *remedies, REPEAT])
+
+
+def _describe_worker(name: str, failures: Sequence[Failure], plan: _model.Connections) -> str:
+    own_failures = [failure for failure in failures if name in (failure.path.source, failure.path.target)]
+    sentences, remedies = _verdict.describe(own_failures, plan.peers)
+    # The summary has one short line for the worker. The warning before it has all remedies.
+    return " ".join([*sentences, remedies[0]])
+
+
+class ActionModule(_base.LocalAction):
+    """Fail with the blocked connections, or name a few workers that the run goes on without."""
+
+    BYPASS_HOST_LOOP = True
+    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
+        "stage": {"type": "str", "choices": list(_answers.STAGES), "required": True},
+    }
+
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        stage = arguments["stage"]
+        topology = _cluster_topology.get_topology(task_vars)
+        plan = _run_plan.load()
+        connections = plan.connections
+        answers = {name: _answers.read(stage, name) for name in connections.peers}
+        failures = _verdict.confirm(answers)
+        flannel_nodes = set(
+            topology["nodes"] if stage == _answers.NETWORK and not topology["network"]["is_own"] else ()
+        )
+        new_answers = {name: answers[name] for name in connections.new if name in answers}
+        unchecked = _verdict.find_unchecked(new_answers, flannel_nodes=flannel_nodes)
+
+        left_out = {}
+        if failures or unchecked:
+            report = _format_report(stage, failures, unchecked, connections)
+            workers = set(plan.cluster.only_workers).intersection(connections.new)
+            room = plan.cluster.may_leave_out - len(_run_plan.build_view(task_vars)["run"]["failed"]) - len(unchecked)
+            blamed = _verdict.blame_workers(failures, workers=workers, most=room)
+            if room < 0 or not workers.issuperset(unchecked) or (failures and not blamed):
+                raise _base.Refused(report)
+            self._display.warning(report.partition("\n")[2])
+            left_out = {**unchecked, **{name: _describe_worker(name, failures, connections) for name in blamed}}
+        if stage == _answers.NETWORK:
+            # A warning would be far from the end of the output.
+            _run_folder.append(
+                _run_folder.NEXT_STEPS,
+                _gaps.suggest_tests(topology, answers, new=connections.new, peers=connections.peers),
+            )
+        return {"left_out": left_out}

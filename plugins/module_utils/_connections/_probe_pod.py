@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: connects an empty network namespace to the pod network, as a container runtime does.
+
+Its packets take the way of a pod's. But it needs no image, and no NetworkPolicy selects it.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shutil
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
+
+SANDBOX = "quorate-network-check"
+"""It is always the same, so that the next run releases the address of a killed one."""
+
+
+@contextlib.contextmanager
+def create(cni_directories: Sequence[str]) -> Iterator[str]:
+    """Yield the path of the namespace."""
+    try:
+        file = _network.create_namespace()
+    except (ImportError, OSError) as error:
+        raise _host.HostError(f"Creating a network namespace failed: {error}.") from error
+    with file:
+        namespace = f"/proc/{os.getpid()}/fd/{file.fileno()}"
+        _run_plugin("DEL", namespace, cni_directories)
+        try:
+            _run_plugin("ADD", namespace, cni_directories)
+            yield namespace
+        finally:
+            _run_plugin("DEL", namespace, cni_directories)
+
+
+def _run_plugin(command: str, namespace: str, cni_directories: Sequence[str]) -> None:
+    """Run only the plugin of flannel. Those that add-ons chain to it may look for a Pod."""
+    document = _model.parse_object(_files.read_file(_model.CNI_FILE))
+    plugins = [plugin for plugin in document.get("plugins") or () if plugin.get("type") == "flannel"]
+    if not plugins:
+        raise _host.HostError(f"{_model.CNI_FILE} has no plugin flannel.")
+    config = {**plugins[0], "name": document.get("name"), "cniVersion": document.get("cniVersion")}
+    search_path = ":".join(cni_directories)
+    variables = {
+        "CNI_COMMAND": command,
+        "CNI_CONTAINERID": SANDBOX,
+        "CNI_IFNAME": "eth0",
+        "CNI_NETNS": namespace,
+        "CNI_PATH": search_path,
+    }
+    program = shutil.which("flannel", path=search_path) or "flannel"
+    _host.run([program], stdin=json.dumps(config).encode(), environment=variables)
