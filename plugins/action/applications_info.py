@@ -9,33 +9,27 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
-from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _applications, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _drain_settings, _expressions
 
 WAIT_SECONDS = 60
 
 
-def _read_drain_options(variables: Mapping[str, Any], *, is_drained: bool) -> dict[str, Any]:
-    defaults = _expressions.load_role_defaults()
-    last_replica = variables.get("workers_drain_last_replica", defaults["workers_drain_last_replica"])
-    surge = variables.get("workers_drain_surge", defaults["workers_drain_surge"])
-    return {"drained": is_drained, "last_replica": str(last_replica), "surge": boolean(surge)}
-
-
-def _list_planned_batches(task_vars: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _list_planned_batches(
+    task_vars: Mapping[str, Any], settings: _drain_settings.DrainSettings
+) -> list[dict[str, Any]]:
     """Return the batches of nodes whose pods the plan stops, with the options of each node."""
     plan = _run_plan.load()
     hosts = _cluster_topology.get_hosts(task_vars)
     batches: dict[int, dict[str, Any]] = {}
     for host in plan.changes.stop_pods:
         if step := plan.order.node_steps.get(host):
-            options = _read_drain_options(task_vars["hostvars"][host], is_drained=step["drained"])
-            batches.setdefault(step["batch"], {})[hosts[host]["name"]] = options
+            node = hosts[host]["name"]
+            batches.setdefault(step["batch"], {})[node] = {**settings.describe(node), "drained": step["drained"]}
     return list(batches.values())
 
 
@@ -46,7 +40,7 @@ class ActionModule(_api.ApiAction):
         try:
             is_after = self._task.args.get("moment") == "after"
             result = self._read_after(task_vars) if is_after else self._read_before(task_vars)
-        except (AnsibleError, _authority.AuthorityError) as error:
+        except (AnsibleError, _authority.AuthorityError, _expressions.ExpressionError) as error:
             result = {"failed": True, "msg": str(error)}
         if result.get("failed") or result.get("unreachable"):
             _applications.note_problem(str(result.get("msg")))
@@ -72,11 +66,12 @@ class ActionModule(_api.ApiAction):
         return result
 
     def _list_batches(self, task_vars: Mapping[str, Any]) -> list[dict[str, Any]]:
-        drained_nodes = self._task.args.get("drained_nodes")
-        if drained_nodes is None:
-            return _list_planned_batches(task_vars)
-        options = _read_drain_options(task_vars["hostvars"][task_vars["inventory_hostname"]], is_drained=True)
-        return [dict.fromkeys(batch, options) for batch in drained_nodes]
+        drains = self._task.args.get("drains")
+        if drains is None:
+            of_play = _ansible.get_play_variable_names(self)
+            settings = _drain_settings.DrainSettings(self._templar, task_vars, play_variables=of_play)
+            return _list_planned_batches(task_vars, settings)
+        return [{node["name"]: {**node, "drained": True} for node in drain["nodes"]} for drain in drains]
 
     def _run(self, task_vars: dict[str, Any], *, timeout: float, **options: Any) -> dict[str, Any]:
         arguments = {**self.get_host_arguments(), **options, "identity": self.identity(task_vars)}

@@ -124,6 +124,7 @@ class ActionModule(_api.ApiAction):
             timeout=timeout,
             merge=merge_results,
             tells_waited=True,
+            carries=("listed_pods",),
         )
         return _results.add_deprecated_names("node", result)
 

@@ -64,6 +64,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
     _ca_check,
+    _drain_settings,
     _expressions,
     _pool_settings,
     _reader,
@@ -368,6 +369,8 @@ class ActionModule(_base.LocalAction):
             hosts=state.variables,
             lost=find_lost_variables,
         )
+        if state.inventory.get_setting(_pool_checks.VARIABLE) and not state.groups.get("workers"):
+            state.warnings += _unread_files.find_warnings_for_pools(read=read_directories, lost=find_lost_variables)
 
     def _check_values(self, state: _CheckState, templates: _templates.Templates) -> None:
         """Check the values of the hosts. Those of pools are checked only if all else is valid."""
@@ -465,10 +468,12 @@ class ActionModule(_base.LocalAction):
         if state.playbook.name:
             _run_folder.write(_version_reach.GAPS, reach.describe_gaps(upgrades=state.playbook.upgrades))
         _run_plan.save(_decide.begin_plan(topology, state.groups, state.playbook))
+        play_variables = sorted(_ansible.get_play_variable_names(self))
+        _run_folder.write(_drain_settings.PLAY_VARIABLES, play_variables)
         return {
             "topology": topology,
             "converted": _list_variables_to_convert(state),
-            "play_variables": sorted(_ansible.get_play_variable_names(self)),
+            "play_variables": play_variables,
         }
 
 

@@ -8,39 +8,32 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.module_utils.parsing.convert_bool import boolean
-
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._request import POOL_LABEL
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _run_plan, _upgrade_scope
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _drain_settings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _apis
 
 DRAIN_VARIABLES = {"force": "workers_drain_unmanaged", "delete_emptydir_data": "workers_drain_emptydir"}
 
 
-def _map_drained_nodes(task_vars: Mapping[str, Any]) -> dict[str, str]:
-    """Return each Node that the upgrade drains, with the host whose variables apply to it."""
+def _list_drained_nodes(task_vars: Mapping[str, Any], settings: _drain_settings.DrainSettings) -> list[str]:
+    """Return the Nodes that the upgrade drains."""
     topology = _cluster_topology.get_topology(task_vars)
     survey = _run_plan.load().survey
     hostvars = task_vars["hostvars"]
-    hosts = {}
-    for name, observation in _observation.get_for_hosts(survey.nodes, hostvars, run=topology["run"]).items():
-        if _upgrade_scope.restarts_node(observation, topology) and name not in survey.rebuild_runtime:
-            hosts[topology["hosts"][name]["name"]] = name
-    if survey.pool_master:
+    names = []
+    for host, observation in _observation.get_for_hosts(survey.nodes, hostvars, run=topology["run"]).items():
+        is_restarted = _upgrade_scope.restarts_node(observation, topology) and host not in survey.rebuild_runtime
+        if is_restarted and _host_plans.is_drained(hostvars[host], drain=True):
+            names.append(topology["hosts"][host]["name"])
+    if survey.pool_master and settings.drains_pools(playbook_drains=True):
         version = f"v{_upgrade_scope.get_target(topology)}"
-        for node in task_vars["upgrade_cluster"].get("nodes", []):
-            if POOL_LABEL in node["labels"] and node["version"] != version:
-                hosts.setdefault(node["name"], survey.pool_master[0])
-    return {node: host for node, host in hosts.items() if _host_plans.is_drained(hostvars[host], drain=True)}
-
-
-def _read_drain_options(variables: Mapping[str, Any]) -> dict[str, bool]:
-    defaults = _expressions.load_role_defaults()
-    return {option: boolean(variables.get(name, defaults[name])) for option, name in DRAIN_VARIABLES.items()}
+        nodes = task_vars["upgrade_cluster"].get("nodes", [])
+        names += [node["name"] for node in nodes if POOL in node["labels"] and node["version"] != version]
+    return list(dict.fromkeys(names))
 
 
 class ActionModule(_api.InfoAction):
@@ -48,9 +41,12 @@ class ActionModule(_api.InfoAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         version = str(_upgrade_scope.get_target(_cluster_topology.get_topology(task_vars)))
-        drained = _map_drained_nodes(task_vars)
+        nodes = task_vars.get("upgrade_cluster", {}).get("nodes", [])
+        of_play = _ansible.get_play_variable_names(self)
+        settings = _drain_settings.DrainSettings(self._templar, task_vars, play_variables=of_play, nodes=nodes)
+        drained = _list_drained_nodes(task_vars, settings)
         self._task.args["drains"] = {
-            node: _read_drain_options(task_vars["hostvars"][host]) for node, host in drained.items()
+            node: {option: settings.read(node, name) for option, name in DRAIN_VARIABLES.items()} for node in drained
         }
         self._task.args["version"] = version if _run_plan.load().survey.masters_to_upgrade else ""
         result = super().perform(task_vars)
@@ -58,4 +54,4 @@ class ActionModule(_api.InfoAction):
         removed = [
             api for api in result.get("unstable_apis", []) if table and not table.has(api["api_version"], api["kind"])
         ]
-        return {**result, "drained_nodes": list(drained), "removed_apis": removed}
+        return {**result, "drained_nodes": drained, "removed_apis": removed}

@@ -27,11 +27,11 @@ options:
       before: Before pods are stopped. Only the first such task of a run reads RV(ready). In check mode, each one predicts RV(downtime).
       after: At the end of the run. It waits for the applications that were ready before.
     default: before
-  drained_nodes:
+  drains:
     description:
-      - The batches of nodes that are drained, each a list of names. By default those in the plan of the run.
+      - The batches of nodes that are drained, from the lookup P(quorate.kubernetes.drain_settings#lookup). By default those in the plan of the run.
     type: list
-    elements: list
+    elements: dict
   batches:
     description:
       - For each batch, C(drained), C(last_replica) and C(surge) by the name of the node. The action plugin sets it.
@@ -54,7 +54,6 @@ options:
 EXAMPLES = r"""
 - name: Read which applications are ready
   quorate.kubernetes.applications_info:
-    drained_nodes: [[w1, w2], [w3]]
 
 - name: Wait until they are ready again
   quorate.kubernetes.applications_info:
@@ -101,7 +100,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._re
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
     "moment": {"type": "str", "choices": ["before", "after"], "default": "before"},
-    "drained_nodes": {"type": "list", "elements": "list"},
+    "drains": {"type": "list", "elements": "dict"},
     "batches": {"type": "list", "elements": "dict", "default": []},
     "wait_ready": {"type": "list", "elements": "str", "default": []},
     "wait_timeout": {"type": "int", "default": 60},
@@ -124,7 +123,8 @@ def read_workloads(client: _client.Client) -> dict[Workload, KubernetesObject]:
     for kind, resource in _replicas.RESOURCES.items():
         labels = f"!{_replicas.TEMPLATE_HASH}" if kind == "ReplicaSet" else ""
         for workload in list_objects(client, resource, labels=labels):
-            workload["spec"].pop("template", None)
+            template = workload["spec"]["template"]
+            workload["spec"]["template"] = {"spec": {"nodeName": template["spec"].get("nodeName")}}
             workloads[Workload(kind, workload["metadata"]["namespace"], workload["metadata"]["name"])] = workload
     return workloads
 

@@ -69,6 +69,23 @@ options:
           - Taints of the node, as C(key=value:effect) or C(key:effect). They are handled like O(nodes[].labels).
         type: list
         elements: str
+      delete_emptydir_data:
+        description:
+          - Internal. Replaces O(delete_emptydir_data) for this node.
+        type: bool
+      force:
+        description:
+          - Internal. Replaces O(force) for the drain of this node.
+        type: bool
+      last_replica:
+        description:
+          - Internal. Replaces O(last_replica) for this node.
+        type: str
+        choices: [wait, stop, evict]
+      surge:
+        description:
+          - Internal. Replaces O(surge) for this node.
+        type: bool
   state:
     description:
       - What to do with the nodes.
@@ -80,7 +97,7 @@ options:
         - Marks them as schedulable again, but only if this module cordoned them, and not a canary that has yet to pass its test.
         - O(force) overrides this.
       drained:
-        - Cordons the nodes and evicts their pods. Static pods, finished pods and DaemonSet pods stay.
+        - Cordons the nodes and evicts their pods. Static pods, finished pods, DaemonSet pods and pods that come despite the cordon stay.
         - Then waits until the volumes of CSI drivers are detached. If O(wait_timeout) ends first, the module warns and succeeds.
       initialized:
         - Waits until a cloud controller manager has initialized the nodes.
@@ -126,6 +143,7 @@ options:
   wait_timeout:
     description:
       - Seconds to wait for all nodes together. This includes the pod eviction.
+      - If only terminating pods are left then, a drain waits until as many seconds have passed since the last eviction, but at most 20 more minutes.
     type: int
     default: 300
   cordoned_by:
@@ -156,7 +174,8 @@ options:
   last_replica:
     description:
       - What a drain does with the last ready pod of a Deployment, StatefulSet or ReplicaSet that has several replicas and no PodDisruptionBudget.
-      - The wait takes at most half of O(wait_timeout). It ends early if no other pod can become ready.
+      - The wait takes at most half of O(wait_timeout). It ends early only if no other pod can become ready, for example because no other node suits it.
+      - The other pod has to be ready for the C(minReadySeconds) of its workload.
       - Drains that run at the same time protect these pods only if they run on the same host.
     type: str
     choices:
@@ -168,6 +187,7 @@ options:
     description:
       - Start the replacement for the pod of a Deployment with one replica first, and wait for it as O(last_replica) says.
       - This needs a strategy that allows a second pod, and volumes that two nodes can use.
+      - A PodDisruptionBudget that allows no eviction at all, such as one with C(maxUnavailable) of 0, still blocks the drain.
       - The old pod is taken out of its ReplicaSet meanwhile. A drain that fails puts it back, and so does O(state=uncordoned).
     type: bool
     default: false
@@ -176,6 +196,11 @@ options:
       - Internal. Seconds that earlier executions of the task have taken. The action plugin sets it.
     type: float
     default: 0
+  listed_pods:
+    description:
+      - Internal. RV(listed_pods) of the execution before. The action plugin sets it.
+    type: list
+    elements: str
   uncordon_on_failure:
     description:
       - Uncordon the nodes if they could not be drained.
@@ -253,6 +278,11 @@ downtime:
   returned: when O(state=drained), except in check mode
   type: dict
   sample: {StatefulSet shop/database: it has one replica}
+listed_pods:
+  description: Internal. The UIDs of the pods that the nodes had right after the cordon. The action plugin removes it.
+  returned: when O(state=drained), except in check mode
+  type: list
+  elements: str
 blocked:
   description: Pods in RV(evicted) whose eviction a PodDisruptionBudget would block now, and why.
   returned: when O(state=drained) in check mode
@@ -290,6 +320,13 @@ _PROPERTIES: dict[str, Any] = {
     "taints": {"type": "list", "elements": "str"},
 }
 
+_DRAIN_OPTIONS: dict[str, Any] = {
+    "delete_emptydir_data": {"type": "bool"},
+    "force": {"type": "bool"},
+    "last_replica": {"type": "str", "choices": ["wait", "stop", "evict"]},
+    "surge": {"type": "bool"},
+}
+
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
     **_PROPERTIES,
@@ -298,7 +335,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
         "type": "list",
         "elements": "dict",
         "default": [],
-        "options": {"name": {"type": "str", "required": True}, **_PROPERTIES},
+        "options": {"name": {"type": "str", "required": True}, **_PROPERTIES, **_DRAIN_OPTIONS},
     },
     "state": {
         "type": "str",
@@ -319,6 +356,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "last_replica": {"type": "str", "choices": ["wait", "stop", "evict"], "default": "wait"},
     "surge": {"type": "bool", "default": False},
     "waited": {"type": "float", "default": 0},
+    "listed_pods": {"type": "list", "elements": "str"},
     "uncordon_on_failure": {"type": "bool", "default": False},
 }
 
@@ -350,6 +388,7 @@ def uncordon(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
     """Uncordon the nodes, once the nodes and pods that are waited for are ready."""
     options = nodes.options
     names = options["wait_ready"]
+    warnings: list[str] = []
 
     def attempt() -> list[str]:
         waiting = _node_plan.describe_not_ready(
@@ -361,11 +400,11 @@ def uncordon(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
         if not waiting:
             # First, because only the cordon tells the next run that this one was killed.
             if options["state"] == "uncordoned" and nodes.plan(nodes.read()):
-                _node_drain.put_back_released_pods(nodes)
+                warnings[:] = _node_drain.put_back_released_pods(nodes)
             nodes.change()
         return waiting
 
-    return nodes.build_result(nodes.wait(attempt))
+    return {**nodes.build_result(nodes.wait(attempt)), "warnings": warnings}
 
 
 def initialize(nodes: _node_apply.NodeEditor) -> dict[str, Any]:

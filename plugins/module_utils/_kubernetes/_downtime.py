@@ -11,11 +11,10 @@ from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _drain_plan,
-    _readiness,
+    _placement,
     _replica_guard,
     _replicas,
     _surge,
-    _volumes,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
@@ -58,21 +57,31 @@ def predict(application: Application, batch: Batch, *, nodes: Sequence[Kubernete
     if not options["drained"]:
         return "its pods are stopped without a drain"
 
+    budgets = [budget for budget in application.budgets if _drain_plan.covers(budget, pod)]
+    if budgets and not _allow_all_evictions(budgets, len(application.ready)):
+        return ""
+
     if application.workload["spec"]["replicas"] == 1:
         claims = application.claims.get(pod["metadata"]["name"], ())
         if gap := _surge.explain_gap(application.workload, pod, claims, is_requested=options["surge"]):
             obstacle = _explain_immovable(application, pod, leaving=batch, nodes=nodes)
             return f"it has one replica, and {obstacle}" if obstacle else gap
-    elif budgets := [budget for budget in application.budgets if _drain_plan.covers(budget, pod)]:
-        allowed = (budgets[0].get("status") or {}).get("disruptionsAllowed", 0)
-        return _replica_guard.BY_BUDGET if allowed >= len(application.ready) else ""
+        if _surge.would_evade(budgets, pod):
+            return _replica_guard.BY_BUDGET
+    elif budgets:
+        return _replica_guard.BY_BUDGET
     elif options["last_replica"] == _replica_guard.EVICT:
         return _replica_guard.BY_SETTING
 
     reason = _explain_no_replacement(application, leaving=batch, nodes=nodes, now=now)
-    if reason and options["last_replica"] == _replica_guard.STOP:
+    if reason and options["last_replica"] == _replica_guard.STOP and not budgets:
         return f"{reason}. The run would stop before that"
     return reason
+
+
+def _allow_all_evictions(budgets: Sequence[KubernetesObject], count: int) -> bool:
+    """The API refuses each eviction of a pod that has two budgets."""
+    return len(budgets) == 1 and (budgets[0].get("status") or {}).get("disruptionsAllowed", 0) >= count
 
 
 def _explain_no_replacement(
@@ -80,44 +89,21 @@ def _explain_no_replacement(
 ) -> str:
     # The last ready pod is not evicted, so only one of the others can take over.
     if len(application.ready) == 1 and application.workload["spec"]["replicas"] > 1:
-        return _replicas.explain_no_replacement(application.workload, application.others, now=now, since=0)
-    obstacles = [_explain_immovable(application, pod, leaving=leaving, nodes=nodes) for pod in application.ready]
-    return obstacles[0] if all(obstacles) else ""
+        obstacle = _replicas.find_obstacle(application.workload, application.others, now=now)
+        return obstacle.reason if obstacle else ""
+    reasons = [_explain_immovable(application, pod, leaving=leaving, nodes=nodes) for pod in application.ready]
+    return reasons[0] if all(reasons) else ""
 
 
 def _explain_immovable(
     application: Application, pod: KubernetesObject, *, leaving: Collection[str], nodes: Sequence[KubernetesObject]
 ) -> str:
-    """Return why no other node takes a pod. Free resources and the affinity between pods are not judged."""
-    candidates = [node for node in nodes if node["metadata"]["name"] not in leaving and _accepts(node, pod)]
-    if not candidates:
+    """Return why no other node takes a pod."""
+    candidates = [node for node in nodes if node["metadata"]["name"] not in leaving and _placement.accepts(node, pod)]
+    if not candidates or _placement.bypasses_scheduler(application.workload):
         return "no other node takes its pods"
     for claim in application.claims.get(pod["metadata"]["name"], ()):
         volume = application.volumes.get(claim["spec"].get("volumeName", ""))
-        selector = (volume["spec"].get("nodeAffinity") or {}).get("required") if volume else None
-        if selector and not any(_volumes.matches_node(selector, node) for node in candidates):
+        if not any(_placement.has_volume(node, volume) for node in candidates):
             return f"no other node has the volume of its PVC {claim['metadata']['name']}"
     return ""
-
-
-def _accepts(node: KubernetesObject, pod: KubernetesObject) -> bool:
-    node_spec = node.get("spec") or {}
-    if node_spec.get("unschedulable") or _readiness.get_condition(node, "Ready").get("status") != "True":
-        return False
-    spec = pod["spec"]
-    for taint in node_spec.get("taints") or []:
-        is_tolerated = any(_tolerates(toleration, taint) for toleration in spec.get("tolerations") or [])
-        if taint["effect"] != "PreferNoSchedule" and not is_tolerated:
-            return False
-    labels = node["metadata"].get("labels") or {}
-    if not _drain_plan.matches_selector({"matchLabels": spec.get("nodeSelector")}, labels):
-        return False
-    affinity = (spec.get("affinity") or {}).get("nodeAffinity") or {}
-    selector = affinity.get("requiredDuringSchedulingIgnoredDuringExecution")
-    return not selector or _volumes.matches_node(selector, node)
-
-
-def _tolerates(toleration: KubernetesObject, taint: KubernetesObject) -> bool:
-    if any(toleration.get(field) and toleration[field] != taint[field] for field in ("key", "effect")):
-        return False
-    return bool(toleration.get("operator") == "Exists" or toleration.get("value", "") == taint.get("value", ""))

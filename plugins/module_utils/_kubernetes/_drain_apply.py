@@ -36,21 +36,26 @@ class Drainer:
 
     Attributes:
         downtime: why the last ready pod of a workload was evicted, by the name of the workload.
+        listed: the UIDs of the pods that were on the nodes right after the cordon; None until then. Other pods stay.
+        latecomers: the decisions about these other pods, at the last look.
     """
 
     def __init__(
         self,
         client: _client.Client,
         *,
-        options: _drain_plan.DrainOptions,
+        options: Mapping[str, _drain_plan.DrainOptions],
         grace_period: Optional[int],
         guard: _replica_guard.ReplicaGuard,
+        listed: Optional[Iterable[str]] = None,
     ) -> None:
         self._client = client
         self._options = options
         self._grace_period = grace_period
         self._guard = guard
         self.downtime: dict[str, str] = {}
+        self.listed = None if listed is None else frozenset(listed)
+        self.latecomers: list[_drain_plan.PodDecision] = []
         self._pods: dict[str, Mapping[str, Any]] = {}
         self._attempts: dict[str, _Attempts] = {}
         self._accepted: dict[str, str] = {}
@@ -68,9 +73,24 @@ class Drainer:
                 _get_key(entry) for entry in self._client.list_objects(_client.DAEMON_SETS.path())
             )
         self._pods = {pod["metadata"]["uid"]: pod for pod in self._list_pods(nodes)}
-        return [
-            _drain_plan.decide(pod, options=self._options, daemon_sets=self._daemon_sets) for pod in self._pods.values()
-        ]
+        decisions = []
+        self.latecomers = []
+        for uid, pod in self._pods.items():
+            options = self._options[pod["spec"]["nodeName"]]
+            decision = _drain_plan.decide(pod, options=options, daemon_sets=self._daemon_sets)
+            if self.listed is not None and uid not in self.listed:
+                decision = _drain_plan.leave_latecomer(decision)
+                self.latecomers.append(decision)
+            decisions.append(decision)
+        return decisions
+
+    def close_list(self, nodes: Sequence[Mapping[str, Any]]) -> None:
+        """Limit the drain to the pods that the cordoned nodes have now, as kubectl does."""
+        self.listed = frozenset(pod["metadata"]["uid"] for pod in self._list_pods(nodes))
+
+    def find_last_deletion(self, remaining: Iterable[_drain_plan.PodDecision]) -> Optional[float]:
+        """Return when the last of the remaining pods was evicted. None unless all of them were."""
+        return _drain_plan.find_last_deletion([self._pods[one.uid] for one in remaining if one.uid in self._pods])
 
     def list_daemonset_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[str]:
         """Return the ready pods of DaemonSets on the nodes. They stay there."""

@@ -77,30 +77,31 @@ def decide(pod: Mapping[str, Any], *, options: DrainOptions, daemon_sets: frozen
     return PodDecision(node, metadata["namespace"], metadata["name"], metadata.get("uid", ""), action, reason)
 
 
-def _find_controller(pod: Mapping[str, Any]) -> Mapping[str, Any]:
-    owners = pod["metadata"].get("ownerReferences") or []
-    return next((owner for owner in owners if owner.get("controller")), {})
+def _find_daemon_set(pod: Mapping[str, Any]) -> str:
+    """Return the name of the DaemonSet that controls a pod. Operators have kinds of the same name in other groups."""
+    owner = _replicas.find_controller(pod)
+    return str(owner["name"]) if (owner.get("apiVersion"), owner.get("kind")) == ("apps/v1", "DaemonSet") else ""
 
 
 def _choose_action(
     pod: Mapping[str, Any], options: DrainOptions, daemon_sets: frozenset[tuple[str, str]]
 ) -> tuple[str, str]:
     metadata = pod["metadata"]
-    owner = _find_controller(pod)
+    daemon_set = _find_daemon_set(pod)
     if MIRROR in (metadata.get("annotations") or {}):
         return LEAVE, "it is a static pod"
     if (pod.get("status") or {}).get("phase") in ("Succeeded", "Failed"):
         return LEAVE, "it has finished"
-    from_daemon_set = owner.get("kind") == "DaemonSet" and (metadata["namespace"], owner.get("name")) in daemon_sets
+    from_daemon_set = (metadata["namespace"], daemon_set) in daemon_sets
     if from_daemon_set and options.ignore_daemonsets:
-        return LEAVE, f"it belongs to the DaemonSet {owner['name']}"
+        return LEAVE, f"it belongs to the DaemonSet {daemon_set}"
     if metadata.get("deletionTimestamp"):
         return AWAIT, "it is being deleted"
     if from_daemon_set:
-        return REFUSE, f"the DaemonSet {owner['name']} would recreate it at once; set ignore_daemonsets"
-    is_recreated = (owner and owner.get("kind") != "DaemonSet") or _replicas.get_released_hash(pod)
+        return REFUSE, f"the DaemonSet {daemon_set} would recreate it at once; set ignore_daemonsets"
+    is_recreated = not daemon_set and (_replicas.find_controller(pod) or _replicas.find_former_controller(pod))
     if not is_recreated and not options.force:
-        lack = f"its DaemonSet {owner['name']} is gone" if owner else "it has no controller"
+        lack = f"its DaemonSet {daemon_set} is gone" if daemon_set else "it has no controller"
         return (
             REFUSE,
             f"{lack}, so nothing would recreate it; "
@@ -116,6 +117,13 @@ def _choose_action(
             "delete_emptydir_data for the module)",
         )
     return EVICT, ""
+
+
+def leave_latecomer(decision: PodDecision) -> PodDecision:
+    """Return the decision for a pod that came after the cordon. Its replacement would come back just the same."""
+    if decision.action == LEAVE:
+        return decision
+    return dataclasses.replace(decision, action=LEAVE, reason="it came to the node despite the cordon")
 
 
 def describe_refused(decisions: Iterable[PodDecision]) -> list[str]:
@@ -136,11 +144,7 @@ def list_ready_daemonset_pods(pods: Iterable[Mapping[str, Any]]) -> list[str]:
 
     They stay on a drained node, and must be ready again before the node is uncordoned.
     """
-    return sorted(
-        format_pod_name(pod)
-        for pod in pods
-        if _find_controller(pod).get("kind") == "DaemonSet" and _replicas.is_ready(pod)
-    )
+    return sorted(format_pod_name(pod) for pod in pods if _find_daemon_set(pod) and _replicas.is_ready(pod))
 
 
 def describe_not_ready_again(
@@ -305,6 +309,19 @@ def explain_termination(pod: Mapping[str, Any], *, now: float) -> list[str]:
             f"it waits for the finalizer {', '.join(metadata['finalizers'])}: check the controller that has set it"
         )
     return causes
+
+
+def find_last_deletion(pods: Sequence[Mapping[str, Any]]) -> Optional[float]:
+    """Return when the last of some pods was told to terminate. None unless all of them were."""
+    times = []
+    for pod in pods:
+        metadata = pod["metadata"]
+        if not metadata.get("deletionTimestamp"):
+            return None
+        times.append(
+            _replicas.parse_time(metadata["deletionTimestamp"]) - metadata.get("deletionGracePeriodSeconds", 0)
+        )
+    return max(times, default=None)
 
 
 def _format_api_time(seconds: float) -> str:

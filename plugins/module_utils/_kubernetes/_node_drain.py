@@ -11,7 +11,7 @@ from __future__ import annotations
 import dataclasses
 import time
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, TypeVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
@@ -29,10 +29,16 @@ ROUND_SECONDS = 10.0
 """The nodes are read again after this time, because a kubelet may die during the drain."""
 UNCORDON_SECONDS = 60.0
 """For the uncordon after a drain whose own time is over."""
+SCHEDULER_SECONDS = 1.0
+"""The scheduler may still bind a pod to a node for which it has decided just before the cordon."""
+MAX_OVERTIME_SECONDS = 1200.0
+"""The client certificate of the task is valid for half an hour after the timeout."""
 MORE_TIME = (
     "To allow more time, raise workers_drain_timeout (remove_drain_timeout for the playbook remove, "
     "wait_timeout for the module)."
 )
+
+Options = TypeVar("Options", _drain_plan.DrainOptions, _replica_guard.GuardOptions)
 
 
 def preview_drain(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
@@ -56,8 +62,10 @@ def drain_nodes(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
         _controllers.await_leader(nodes.client)
     deadline = time.monotonic() + nodes.timeout
     at_start: dict[str, list[str]] = {}
+    remaining: list[_drain_plan.PodDecision] = []
 
     def drain_round() -> list[str]:
+        nonlocal remaining
         live = nodes.read()
         if not at_start:
             selected, decisions = _plan_drain(nodes, live, drainer)
@@ -65,30 +73,48 @@ def drain_nodes(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
             nodes.apply(nodes.plan(live))
             at_start.update(left=_drain_plan.describe_ignored(decisions), daemonset_pods=daemonset_pods)
         selected = _select_nodes(nodes, live)
+        if drainer.listed is None:
+            time.sleep(SCHEDULER_SECONDS if nodes.done else 0)
+            drainer.close_list(selected)
         remaining = drainer.drain(selected, timeout=min(deadline - time.monotonic(), ROUND_SECONDS))
         return drainer.explain_remaining(selected, remaining)
 
     try:
         waiting = nodes.wait(drain_round)
+        if waiting and nodes.is_last_call and (overtime := _compute_overtime(nodes, drainer, remaining)):
+            deadline = time.monotonic() + overtime
+            waiting = nodes.wait(drain_round, timeout=overtime)
     except (_client.KubernetesError, _node_plan.NodeError) as error:
-        # Also after a refusal: a new pod can appear between two calls of one long wait. The node is already cordoned
-        # then.
-        still_cordoned = _clean_up_after_failure(nodes)
-        if still_cordoned:
-            raise _node_plan.NodeError(f"{error} {still_cordoned[0]}") from error
+        # Also after a refusal: a killed run may have left the node cordoned.
+        if problems := _clean_up_after_failure(nodes):
+            raise _node_plan.NodeError(f"{error} {problems[0]}") from error
         raise
     if waiting and nodes.is_last_call:
         waiting = [*_clean_up_after_failure(nodes), *waiting]
     volumes = {} if waiting else _volume_detach.await_detach(nodes, timeout=deadline - time.monotonic())
     return {
         **_node_plan.build_result(nodes.done, pods=drainer.evicted),
-        "left": [],
-        "daemonset_pods": [],
-        **at_start,
+        "left": sorted({*at_start.get("left", ()), *_drain_plan.describe_ignored(drainer.latecomers)}),
+        "daemonset_pods": at_start.get("daemonset_pods", []),
         "downtime": drainer.downtime,
+        "listed_pods": None if drainer.listed is None else sorted(drainer.listed),
         "waiting": waiting,
         **volumes,
     }
+
+
+def _compute_overtime(
+    nodes: _node_apply.NodeEditor, drainer: _drain_apply.Drainer, remaining: list[_drain_plan.PodDecision]
+) -> float:
+    """Return how much longer to wait if only terminating pods are left.
+
+    A pod that had to wait for its replacement gets as much time to terminate as if it had been evicted at once.
+    """
+    evicted_at = drainer.find_last_deletion(remaining)
+    if evicted_at is None:
+        return 0.0
+    timeout = float(nodes.options["wait_timeout"])
+    return max(0.0, min(evicted_at + timeout - time.time(), timeout, MAX_OVERTIME_SECONDS))
 
 
 def _may_evict(nodes: _node_apply.NodeEditor, drainer: _drain_apply.Drainer) -> bool:
@@ -100,8 +126,8 @@ def _may_evict(nodes: _node_apply.NodeEditor, drainer: _drain_apply.Drainer) -> 
     return any(decision.action == _drain_plan.EVICT for decision in decisions)
 
 
-def put_back_released_pods(nodes: _node_apply.NodeEditor) -> None:
-    """Undo what a failed or killed drain has begun with the option surge."""
+def put_back_released_pods(nodes: _node_apply.NodeEditor) -> list[str]:
+    """Undo what a failed or killed drain has begun with the option surge. Return warnings."""
     try:
         pods = _drain_apply.list_pods_on_nodes(nodes.client, [node.name for node in nodes.wanted])
     except _client.KubernetesError as error:
@@ -109,20 +135,22 @@ def put_back_released_pods(nodes: _node_apply.NodeEditor) -> None:
             raise
         # An API server that starts forbids everything. Otherwise the task has an identity that may only change nodes.
         nodes.client.wait_ready(0)
-    else:
-        _surge.put_back(nodes.client, pods)
+        return []
+    return _surge.put_back(nodes.client, pods)
 
 
 def _clean_up_after_failure(nodes: _node_apply.NodeEditor) -> list[str]:
     """Put released pods back, and uncordon the nodes if the task asks for that. Return why that has failed too."""
     uncordons = nodes.options["uncordon_on_failure"]
-    if not uncordons and not nodes.options["surge"]:
+    surges = any(options.surge for options in _read_options(nodes, _replica_guard.GuardOptions).values())
+    if not uncordons and not surges:
         return []
+    warnings: list[str] = []
 
     def clean_up() -> list[str]:
         # Without the option, a killed drain may have left some. It has left its cordon too.
-        if nodes.options["surge"] or nodes.plan(nodes.read(), state="uncordoned"):
-            put_back_released_pods(nodes)
+        if surges or nodes.plan(nodes.read(), state="uncordoned"):
+            warnings[:] = put_back_released_pods(nodes)
         if uncordons:
             nodes.change(state="uncordoned")
         return []
@@ -134,25 +162,38 @@ def _clean_up_after_failure(nodes: _node_apply.NodeEditor) -> list[str]:
     except _node_plan.NodeError:
         # The node does not exist.
         problems = []
-    return [f"Cleaning up failed, so the nodes may still be cordoned: {problem}" for problem in problems]
+    return [f"Cleaning up failed, so the nodes may still be cordoned: {problem}" for problem in problems] + warnings
 
 
 def _select_nodes(nodes: _node_apply.NodeEditor, live: Mapping[str, Mapping[str, Any]]) -> list[Mapping[str, Any]]:
     return [live[node.name] for node in nodes.wanted if node.name in live]
 
 
+def _read_options(nodes: _node_apply.NodeEditor, kind: type[Options]) -> dict[str, Options]:
+    """Return some options for each node. Its entry in the option C(nodes) wins over the options of the task."""
+    entries = {entry["name"]: entry for entry in nodes.options["nodes"]}
+    names = [field.name for field in dataclasses.fields(kind)]
+    options = {}
+    for node in nodes.wanted:
+        own = {name: value for name, value in entries.get(node.name, {}).items() if value is not None}
+        options[node.name] = kind(**{name: own.get(name, nodes.options[name]) for name in names})
+    return options
+
+
 def _build_drainer(nodes: _node_apply.NodeEditor) -> _drain_apply.Drainer:
-    values = {field.name: nodes.options[field.name] for field in dataclasses.fields(_drain_plan.DrainOptions)}
-    options = _drain_plan.DrainOptions(**values)
     guard = _replica_guard.ReplicaGuard(
         nodes.client,
-        last_replica=nodes.options["last_replica"],
-        surge=nodes.options["surge"],
-        # The pods that were held need the other half to terminate.
+        options=_read_options(nodes, _replica_guard.GuardOptions),
         seconds=nodes.options["wait_timeout"] / 2,
         since=time.time() - nodes.options["waited"],
     )
-    return _drain_apply.Drainer(nodes.client, options=options, grace_period=nodes.options["grace_period"], guard=guard)
+    return _drain_apply.Drainer(
+        nodes.client,
+        options=_read_options(nodes, _drain_plan.DrainOptions),
+        grace_period=nodes.options["grace_period"],
+        guard=guard,
+        listed=nodes.options["listed_pods"],
+    )
 
 
 def _plan_drain(

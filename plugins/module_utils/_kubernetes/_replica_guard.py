@@ -10,14 +10,16 @@ import dataclasses
 import errno
 import socket
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
     _client,
     _drain_plan,
     _node_plan,
+    _placement,
     _replicas,
     _surge,
+    _volumes,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
@@ -31,6 +33,20 @@ BY_SETTING = "workers_drain_last_replica is evict"
 CONFIRM_SECONDS = 3
 """Controllers and the scheduler need a moment to react, so one look does not show that no replacement comes."""
 PAGE_SIZE = 20
+AUTOSCALER_STATUS = _client.CONFIG_MAPS.path(name="cluster-autoscaler-status", namespace="kube-system")
+
+
+@dataclasses.dataclass(frozen=True)
+class GuardOptions:
+    """How the pods of one node are protected.
+
+    Attributes:
+        last_replica: L(WAIT), L(STOP) or L(EVICT).
+        surge: whether the only pod of a Deployment is replaced before its eviction.
+    """
+
+    last_replica: str = WAIT
+    surge: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -46,22 +62,43 @@ class Verdict:
     downtime: str = ""
 
 
+@dataclasses.dataclass(frozen=True)
+class _LastReplica:
+    """The only ready pod of a workload.
+
+    Attributes:
+        name: the name of the workload.
+        workload: its object.
+        pod: the pod.
+        others: the other pods of the workload.
+        budgets: the PodDisruptionBudgets that cover the pod.
+        options: those of its node.
+    """
+
+    name: _replicas.Workload
+    workload: KubernetesObject
+    pod: KubernetesObject
+    others: Sequence[KubernetesObject]
+    budgets: Sequence[KubernetesObject]
+    options: GuardOptions
+
+
 class ReplicaGuard:
     """Judges each eviction of one drain."""
 
-    def __init__(self, client: _client.Client, *, last_replica: str, surge: bool, seconds: float, since: float) -> None:
+    def __init__(
+        self, client: _client.Client, *, options: Mapping[str, GuardOptions], seconds: float, since: float
+    ) -> None:
         """Prepare the guard.
 
         Args:
             client: the client of the API.
-            last_replica: L(WAIT), L(STOP) or L(EVICT).
-            surge: whether the only pod of a Deployment is replaced before its eviction.
+            options: those of each node that is drained, by its name.
             seconds: how long the drain waits for replacements.
             since: when the drain began, in seconds since the epoch.
         """
         self._client = client
-        self._last_replica = last_replica
-        self._surge = surge
+        self._options = options
         self._seconds = seconds
         self._since = since
         self._stuck_since: dict[_replicas.Workload, float] = {}
@@ -70,22 +107,23 @@ class ReplicaGuard:
     def judge(self, pod: KubernetesObject) -> Iterator[Verdict]:
         """Yield the verdict on a pod. Evict it within the block, during which other drains leave its workload alone."""
         name = _replicas.find_workload(pod)
-        workload = self._read_workload(name) if name else None
+        options = self._options[pod["spec"]["nodeName"]]
+        workload = self._read_workload(name, options) if name else None
         if not name or not workload:
             yield Verdict()
             return
         with _take_turn(workload["metadata"]["uid"]) as has_turn:
             if has_turn:
-                yield self._judge(name, workload, uid=pod["metadata"]["uid"])
+                yield self._judge(name, workload, uid=pod["metadata"]["uid"], options=options)
             else:
                 yield Verdict(hold=f"another drain works on {name}")
 
-    def _read_workload(self, name: _replicas.Workload) -> KubernetesObject | None:
+    def _read_workload(self, name: _replicas.Workload, options: GuardOptions) -> KubernetesObject | None:
         """Return a workload, unless its pods are to end anyway."""
         try:
             workload = self._client.get(name.path)
         except _client.KubernetesError as error:
-            if error.status != 403 or self._last_replica == STOP:
+            if error.status != 403 or options.last_replica == STOP:
                 raise
             # An API server that starts forbids everything. Otherwise the task has an identity that may only evict.
             self._client.wait_ready(0)
@@ -94,30 +132,59 @@ class ReplicaGuard:
             return None
         return workload
 
-    def _judge(self, name: _replicas.Workload, workload: KubernetesObject, *, uid: str) -> Verdict:
+    def _judge(
+        self, name: _replicas.Workload, workload: KubernetesObject, *, uid: str, options: GuardOptions
+    ) -> Verdict:
         # Also the pod itself is read again, because it may have become ready since the drain has listed it.
         pod = None
         others = []
+        has_fresh_replica = False
         for replica in self._list_replicas(name, workload):
             if replica["metadata"]["uid"] == uid:
                 pod = replica
-            elif _replicas.is_ready(replica):
+            elif not _replicas.is_ready(replica) or self._has_come_back(replica, workload):
+                others.append(replica)
+            elif _replicas.is_available(replica, workload, now=time.time()):
                 return Verdict()
             else:
-                others.append(replica)
+                has_fresh_replica = True
         if not pod or not _replicas.is_ready(pod):
             return Verdict()
 
-        if _replicas.get_released_hash(pod):
-            return self._await_replacement(name, workload, others)
-        if workload["spec"]["replicas"] == 1:
-            return self._start_replacement(name, workload, pod)
-        budgets = self._client.list_objects(_client.BUDGETS.path(namespace=name.namespace))
-        if any(_drain_plan.covers(budget, pod) for budget in budgets):
+        all_budgets = self._client.list_objects(_client.BUDGETS.path(namespace=name.namespace))
+        budgets = [budget for budget in all_budgets if _drain_plan.covers(budget, pod)]
+        last = _LastReplica(name, workload, pod, others, budgets, options)
+        return self._await_availability(last) if has_fresh_replica else self._judge_last_replica(last)
+
+    def _judge_last_replica(self, last: _LastReplica) -> Verdict:
+        if _replicas.get_released_hash(last.pod):
+            return self._await_replacement(last)
+        if last.workload["spec"]["replicas"] == 1:
+            return self._start_replacement(last)
+        if last.budgets:
             return Verdict(downtime=BY_BUDGET)
-        if self._last_replica == EVICT:
+        if last.options.last_replica == EVICT:
             return Verdict(downtime=BY_SETTING)
-        return self._await_replacement(name, workload, others)
+        return self._await_replacement(last)
+
+    def _await_availability(self, last: _LastReplica) -> Verdict:
+        """Another pod is ready, but not yet for C(minReadySeconds). So the eviction is no downtime in any case."""
+        is_guarded = not last.budgets and last.options.last_replica != EVICT
+        if self._is_time_over() or not (is_guarded or _replicas.get_released_hash(last.pod)):
+            return Verdict()
+        return Verdict(hold=f"it stays until another pod of {last.name} has been ready for its minReadySeconds")
+
+    def _has_come_back(self, pod: KubernetesObject, workload: KubernetesObject) -> bool:
+        """Return whether a pod came to a node despite the cordon of a drain. It ends when that node stops."""
+        if not _placement.tolerates_cordon(pod) and not _placement.bypasses_scheduler(workload):
+            return False
+        if _replicas.parse_time(pod["metadata"]["creationTimestamp"]) < int(self._since):
+            return False
+        name = pod["spec"].get("nodeName")
+        if not name or name in self._options:
+            return bool(name)
+        node = self._client.get(_client.NODES.path(name=name))
+        return bool(node and _is_cordoned_by_run(node))
 
     def _list_replicas(self, name: _replicas.Workload, workload: KubernetesObject) -> Iterator[KubernetesObject]:
         """Yield the pods of a workload. It may have thousands, and mostly the first page has a ready one."""
@@ -127,52 +194,91 @@ class ReplicaGuard:
         for page in _client.list_pages(self._client, path, size=PAGE_SIZE, query=query):
             yield from (pod for pod in page.get("items") or [] if _replicas.find_workload(pod) == name)
 
-    def _start_replacement(
-        self, name: _replicas.Workload, workload: KubernetesObject, pod: KubernetesObject
-    ) -> Verdict:
-        claims = _surge.read_claims(self._client, pod) if self._surge else []
-        gap = _surge.explain_gap(workload, pod, claims, is_requested=self._surge)
+    def _start_replacement(self, last: _LastReplica) -> Verdict:
+        claims = _surge.read_claims(self._client, last.pod) if last.options.surge else []
+        gap = _surge.explain_gap(last.workload, last.pod, claims, is_requested=last.options.surge)
         if gap:
             return Verdict(downtime=gap)
+        if _surge.would_evade(last.budgets, last.pod):
+            return Verdict(downtime=BY_BUDGET)
         if self._is_time_over():
-            return self._give_up(name, "no time was left to start a second pod")
+            return _give_up(last, "no second pod could be started in time")
         try:
-            _surge.release(self._client, pod)
+            _surge.release(self._client, last.pod)
         except _client.KubernetesError as error:
-            if error.is_transient:
-                raise
-            return self._give_up(name, f"its pod cannot be taken out of its ReplicaSet: {error}")
-        return _hold_last_replica(name)
+            reason = f"its pod cannot be taken out of its ReplicaSet: {error}"
+            return Verdict(hold=reason) if error.is_transient else _give_up(last, reason)
+        return _hold_last_replica(last.name)
 
-    def _await_replacement(
-        self, name: _replicas.Workload, workload: KubernetesObject, others: list[KubernetesObject]
-    ) -> Verdict:
+    def _await_replacement(self, last: _LastReplica) -> Verdict:
         now = time.time()
-        reason = _replicas.explain_no_replacement(workload, others, now=now, since=self._since)
+        unplaceable = [pod["metadata"]["name"] for pod in last.others if self._is_unplaceable(pod)]
+        obstacle = _replicas.find_obstacle(last.workload, last.others, now=now, unplaceable=unplaceable)
         if self._is_time_over():
+            if last.budgets and not last.others:
+                # A budget takes the number of replicas from the controllers of its pods. Without one, it allows nothing.
+                _surge.put_back(self._client, [last.pod])
             late = f"no other pod became ready within {self._seconds:g} s, which is half of the timeout of the drain"
-            return self._give_up(name, reason or late)
-        if not reason:
-            self._stuck_since.pop(name, None)
-        elif now >= self._stuck_since.setdefault(name, now) + CONFIRM_SECONDS:
-            return self._give_up(name, reason)
-        return _hold_last_replica(name)
+            return _give_up(last, obstacle.reason if obstacle else late)
+        if not obstacle or not obstacle.is_final:
+            self._stuck_since.pop(last.name, None)
+        elif now >= self._stuck_since.setdefault(last.name, now) + CONFIRM_SECONDS:
+            return _give_up(last, obstacle.reason)
+        return _hold_last_replica(last.name, obstacle)
+
+    def _is_unplaceable(self, pod: KubernetesObject) -> bool:
+        """Return whether a pending pod stays so, whichever pods end and whichever nodes recover."""
+        if not _replicas.is_unschedulable(pod):
+            return False
+        try:
+            return not self._has_suitable_node(pod) and not self._client.get(AUTOSCALER_STATUS)
+        except _client.KubernetesError as error:
+            if error.status != 403:
+                raise
+            return False
+
+    def _has_suitable_node(self, pod: KubernetesObject) -> bool:
+        names = [claim["spec"].get("volumeName", "") for claim in _surge.read_claims(self._client, pod)]
+        volumes = [
+            self._client.get(_volumes.VOLUMES.path(name=name))
+            for name in names
+            if _replicas.OBJECT_NAME.fullmatch(name)
+        ]
+        for page in _client.list_pages(self._client, _client.NODES.path(), size=PAGE_SIZE):
+            for node in page.get("items") or []:
+                has_volumes = all(_placement.has_volume(node, volume) for volume in volumes)
+                if has_volumes and _placement.suits(node, pod) and self._may_open(node, pod):
+                    return True
+        return False
+
+    def _may_open(self, node: KubernetesObject, pod: KubernetesObject) -> bool:
+        """Return whether no cordon keeps a pod from a node for good. Another run may be about to uncordon its node."""
+        if not node["spec"].get("unschedulable") or _placement.tolerates_cordon(pod):
+            return True
+        return node["metadata"]["name"] not in self._options and _is_cordoned_by_run(node)
 
     def _is_time_over(self) -> bool:
         return time.time() >= self._since + self._seconds
 
-    def _give_up(self, name: _replicas.Workload, reason: str) -> Verdict:
-        if self._last_replica == STOP:
-            raise _node_plan.NodeError(
-                f"The drain has stopped before the last ready replica of {name}, because {reason}. "
-                "Remove the cause and run again. To accept the downtime, set workers_drain_last_replica to wait "
-                "(last_replica for the module)."
-            )
-        return Verdict(downtime=reason)
+
+def _is_cordoned_by_run(node: KubernetesObject) -> bool:
+    annotations = node["metadata"].get("annotations") or {}
+    return bool(node["spec"].get("unschedulable")) and _node_plan.CORDONED_BY in annotations
 
 
-def _hold_last_replica(name: _replicas.Workload) -> Verdict:
-    return Verdict(hold=f"it is the last ready replica of {name}, and stays until another one is ready")
+def _give_up(last: _LastReplica, reason: str) -> Verdict:
+    if last.options.last_replica == STOP and not last.budgets:
+        raise _node_plan.NodeError(
+            f"The drain has stopped before the last ready replica of {last.name}, because {reason}. "
+            "Remove the cause and run again. To accept the downtime, set workers_drain_last_replica to wait "
+            "(last_replica for the module)."
+        )
+    return Verdict(downtime=reason)
+
+
+def _hold_last_replica(name: _replicas.Workload, obstacle: _replicas.Obstacle | None = None) -> Verdict:
+    hold = f"it is the last ready replica of {name}, and stays until another one is ready"
+    return Verdict(hold=f"{hold}: {obstacle.reason}" if obstacle else hold)
 
 
 @contextlib.contextmanager

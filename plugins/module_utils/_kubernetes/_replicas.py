@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import calendar
 import dataclasses
+import re
 import time
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Sequence
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
@@ -26,12 +27,12 @@ TEMPLATE_HASH = "pod-template-hash"
 RELEASED = "quorate.io/released-template-hash"
 """Annotation of a pod that a drain has taken out of its ReplicaSet. It has the value of the label."""
 
-LATE_END_SECONDS = 30
-"""A pod that is still there so long after its grace period has a dead kubelet, or a finalizer."""
+OBJECT_NAME = re.compile(r"[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?")
+"""The API does not check the names with which a pod refers to its owners and claims."""
+HASH_VALUE = re.compile(r"[a-z0-9]{1,63}")
+
 BROKEN_SECONDS = 600
-"""A pod that has not been ready for so long is not starting. It is broken, or a standby."""
-SCHEDULER_SECONDS = 15
-"""After an uncordon, the scheduler needs up to 10 s to try a pending pod again."""
+"""A pod that has not become ready or terminated for so long is not about to. It is broken, or a standby."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -56,30 +57,81 @@ class Workload:
         return RESOURCES[self.kind].path(name=self.name, namespace=self.namespace)
 
 
+@dataclasses.dataclass(frozen=True)
+class Obstacle:
+    """Why a workload gets no further ready pod.
+
+    Attributes:
+        reason: for messages.
+        is_final: whether it stays until a person acts, so that waiting is useless.
+    """
+
+    reason: str
+    is_final: bool = False
+
+
 def find_workload(pod: KubernetesObject) -> Optional[Workload]:
     """Return the workload of which a pod is a replica. None for pods of DaemonSets, Jobs and operators."""
     metadata = pod["metadata"]
+    owner = find_controller(pod) or find_former_controller(pod)
+    # Operators have kinds of the same names in other groups.
+    if owner.get("apiVersion") != "apps/v1" or owner["kind"] not in ("ReplicaSet", "StatefulSet"):
+        return None
+    kind, name = owner["kind"], owner["name"]
     template_hash = get_released_hash(pod) or (metadata.get("labels") or {}).get(TEMPLATE_HASH)
+    if kind == "ReplicaSet" and template_hash and name.endswith(f"-{template_hash}"):
+        kind, name = "Deployment", name.removesuffix(f"-{template_hash}")
+    return Workload(kind, metadata["namespace"], name) if OBJECT_NAME.fullmatch(name) else None
+
+
+def find_controller(pod: KubernetesObject) -> KubernetesObject:
+    """Return the reference to the controller of a pod. Empty if it has none."""
+    owners = pod["metadata"].get("ownerReferences") or []
+    return next((owner for owner in owners if owner.get("controller")), {})
+
+
+def find_former_controller(pod: KubernetesObject) -> KubernetesObject:
+    """Return the reference to the ReplicaSet out of which a drain has taken a pod. Empty for all other pods.
+
+    Anybody can write the annotation. So it counts only on a pod that looks as a drain leaves it.
+    """
+    metadata = pod["metadata"]
+    template_hash = (metadata.get("annotations") or {}).get(RELEASED, "")
+    if not HASH_VALUE.fullmatch(template_hash) or TEMPLATE_HASH in (metadata.get("labels") or {}):
+        return {}
+    if find_controller(pod):
+        return {}
     for owner in metadata.get("ownerReferences") or []:
-        # Operators have kinds of the same names in other groups.
-        if owner.get("apiVersion") != "apps/v1" or not (owner.get("controller") or get_released_hash(pod)):
-            continue
-        if owner["kind"] == "ReplicaSet" and template_hash:
-            return Workload("Deployment", metadata["namespace"], owner["name"].removesuffix(f"-{template_hash}"))
-        if owner["kind"] in ("ReplicaSet", "StatefulSet"):
-            return Workload(owner["kind"], metadata["namespace"], owner["name"])
-    return None
+        is_replica_set = (owner["apiVersion"], owner["kind"]) == ("apps/v1", "ReplicaSet")
+        if is_replica_set and owner["name"].endswith(f"-{template_hash}"):
+            return dict(owner)
+    return {}
 
 
 def get_released_hash(pod: KubernetesObject) -> str:
     """Return the label that a drain has removed to take a pod out of its ReplicaSet. Empty for all other pods."""
-    return str((pod["metadata"].get("annotations") or {}).get(RELEASED, ""))
+    return str(pod["metadata"]["annotations"][RELEASED]) if find_former_controller(pod) else ""
 
 
 def is_ready(pod: KubernetesObject) -> bool:
     if pod["metadata"].get("deletionTimestamp"):
         return False
     return _readiness.get_condition(pod, "Ready").get("status") == "True"
+
+
+def is_available(pod: KubernetesObject, workload: KubernetesObject, *, now: float) -> bool:
+    """Return whether a ready pod has been so for the C(minReadySeconds) of its workload."""
+    seconds = workload["spec"].get("minReadySeconds")
+    if not seconds:
+        return True
+    ready_since = _readiness.get_condition(pod, "Ready").get("lastTransitionTime")
+    return bool(ready_since and now >= parse_time(ready_since) + seconds)
+
+
+def is_unschedulable(pod: KubernetesObject) -> bool:
+    # The scheduler nominates the node on which it preempts other pods.
+    is_refused = _readiness.get_condition(pod, "PodScheduled").get("reason") == "Unschedulable"
+    return is_refused and not pod["status"].get("nominatedNodeName")
 
 
 def count_replicas(workload: KubernetesObject) -> tuple[int, int]:
@@ -90,50 +142,70 @@ def count_replicas(workload: KubernetesObject) -> tuple[int, int]:
     return status.get("readyReplicas", 0), workload["spec"].get("replicas", 0)
 
 
-def explain_no_replacement(
-    workload: KubernetesObject, others: Iterable[KubernetesObject], *, now: float, since: float
-) -> str:
-    """Return why no further replica of a workload will become ready. Empty if one may.
+def find_obstacle(
+    workload: KubernetesObject, others: Iterable[KubernetesObject], *, now: float, unplaceable: Collection[str] = ()
+) -> Optional[Obstacle]:
+    """Return what keeps a workload from getting a further ready pod. None if one is on its way.
 
     Args:
         workload: the object of the workload.
-        others: its pods that are not ready.
+        others: its pods that are not ready, and those that have come back to a drained node.
         now: the time in seconds since the epoch.
-        since: when the drain began. Until just before, the node that a pending pod needs may have been cordoned.
+        unplaceable: the names of those that no node suits.
     """
-    unfinished = [pod for pod in others if (pod.get("status") or {}).get("phase") not in ("Succeeded", "Failed")]
-    reasons = [_explain_stuck(pod, now=now, since=since) for pod in unfinished]
-    if reasons:
-        return reasons[0] if all(reasons) else ""
+    candidates = [pod for pod in others if _takes_a_place(pod, workload)]
+    found = [_find_pod_obstacle(pod, now=now, unplaceable=unplaceable) for pod in candidates]
+    obstacles = [obstacle for obstacle in found if obstacle]
+    if len(obstacles) < len(candidates):
+        return None
+    # Any error sets this condition, and it stays until the next attempt. A webhook returns, and pods free their quota.
     failure = _readiness.get_condition(workload, "ReplicaFailure")
     if failure.get("status") == "True":
-        return f"no new pod can be created: {failure.get('message', '').rstrip('.')}"
-    return ""
+        return Obstacle(f"no new pod can be created: {failure.get('message', '').rstrip('.')}")
+    if not obstacles:
+        return None
+    is_final = all(obstacle.is_final for obstacle in obstacles) and not _will_create_pod(workload, candidates)
+    return Obstacle(obstacles[0].reason, is_final)
 
 
-def _explain_stuck(pod: KubernetesObject, *, now: float, since: float) -> str:
+def _takes_a_place(pod: KubernetesObject, workload: KubernetesObject) -> bool:
+    """Return whether a pod counts as a replica. A StatefulSet needs the name of a terminating pod for the next one."""
+    if pod["metadata"].get("deletionTimestamp"):
+        return "podManagementPolicy" in workload["spec"]
+    return (pod.get("status") or {}).get("phase") not in ("Succeeded", "Failed")
+
+
+def _will_create_pod(workload: KubernetesObject, stuck: Sequence[KubernetesObject]) -> bool:
+    """Return whether a workload with one ready pod and these others still has a pod to create."""
+    spec = workload["spec"]
+    if spec.get("podManagementPolicy") == "OrderedReady":
+        first_pod = f"{workload['metadata']['name']}-{(spec.get('ordinals') or {}).get('start', 0)}"
+        if any(pod["metadata"]["name"] == first_pod for pod in stuck):
+            return False
+    return bool(len(stuck) + 1 < spec["replicas"])
+
+
+def _find_pod_obstacle(pod: KubernetesObject, *, now: float, unplaceable: Collection[str]) -> Optional[Obstacle]:
     metadata = pod["metadata"]
     name = metadata["name"]
-    # Its replacement may need its name or its place.
     if metadata.get("deletionTimestamp"):
-        is_late = now > _parse_time(metadata["deletionTimestamp"]) + LATE_END_SECONDS
-        return f"its pod {name} does not terminate" if is_late else ""
+        is_broken = now > parse_time(metadata["deletionTimestamp"]) + BROKEN_SECONDS
+        return Obstacle(f"its pod {name} does not terminate", is_final=True) if is_broken else None
+    if is_ready(pod):
+        return Obstacle(f"its new pod {name} ignores the cordon, and runs on a drained node", is_final=True)
 
     scheduled = _readiness.get_condition(pod, "PodScheduled")
-    if scheduled.get("reason") == "Unschedulable":
-        is_verdict_current = _parse_time(metadata["creationTimestamp"]) >= int(since) or now > since + SCHEDULER_SECONDS
-        # The scheduler nominates the node on which it preempts other pods.
-        if not is_verdict_current or pod["status"].get("nominatedNodeName"):
-            return ""
+    if is_unschedulable(pod):
         verdict = scheduled.get("message", "").partition(". ")[0]
-        return f"no node takes its pod {name} ({verdict.rstrip('.')})"
+        return Obstacle(f"no node takes its pod {name} ({verdict.rstrip('.')})", is_final=name in unplaceable)
 
     condition = _readiness.get_condition(pod, "Ready") or scheduled
     changed = condition.get("lastTransitionTime") or metadata["creationTimestamp"]
-    if now > _parse_time(changed) + BROKEN_SECONDS:
-        return f"its pod {name} has not been ready since {changed}"
-    return ""
+    if pod["spec"].get("nodeName") and now > parse_time(changed) + BROKEN_SECONDS:
+        return Obstacle(f"its pod {name} has not been ready since {changed}", is_final=True)
+    return None
 
 
-def _parse_time(timestamp: str) -> int:
+def parse_time(timestamp: str) -> int:
+    """Return a time of the API in seconds since the epoch."""
     return calendar.timegm(time.strptime(timestamp, "%Y-%m-%dT%H:%M:%SZ"))

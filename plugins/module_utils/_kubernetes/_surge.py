@@ -9,10 +9,10 @@ it. The Deployment does not change, so an autoscaler or a GitOps tool has nothin
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _replicas
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_plan, _replicas
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 
 MANAGER = "quorate-drain"
@@ -29,10 +29,11 @@ def read_claims(client: _client.Client, pod: KubernetesObject) -> list[Kubernete
     """Return the PersistentVolumeClaims that a pod names."""
     claims: list[KubernetesObject] = []
     for volume in pod["spec"].get("volumes") or []:
-        if "persistentVolumeClaim" in volume:
-            name = volume["persistentVolumeClaim"]["claimName"]
-            if claim := client.get(CLAIMS.path(name=name, namespace=pod["metadata"]["namespace"])):
-                claims.append(claim)
+        name = volume.get("persistentVolumeClaim", {}).get("claimName", "")
+        if not _replicas.OBJECT_NAME.fullmatch(name):
+            continue
+        if claim := client.get(CLAIMS.path(name=name, namespace=pod["metadata"]["namespace"])):
+            claims.append(claim)
     return claims
 
 
@@ -55,25 +56,61 @@ def explain_gap(
     return "" if is_requested else "it has one replica, and workers_drain_surge is off"
 
 
+def would_evade(budgets: Sequence[KubernetesObject], pod: KubernetesObject) -> bool:
+    """Return whether a second pod would get around one of the PodDisruptionBudgets that cover a pod.
+
+    A budget that asks for a number of pods is met by the second one. One that allows no eviction at all would count it
+    as a spare, and one that selects by the label of the ReplicaSet would lose the first.
+    """
+    labels = {key: value for key, value in pod["metadata"]["labels"].items() if key != _replicas.TEMPLATE_HASH}
+    for budget in budgets:
+        spec = budget["spec"]
+        if spec.get("maxUnavailable") in (0, "0%") or spec.get("minAvailable") == "100%":
+            return True
+        if not _drain_plan.matches_selector(spec["selector"], labels):
+            return True
+    return False
+
+
 def release(client: _client.Client, pod: KubernetesObject) -> None:
     """Take a pod out of its ReplicaSet. That stays its owner, so the pod is still deleted with its Deployment."""
     template_hash = pod["metadata"]["labels"][_replicas.TEMPLATE_HASH]
-    _patch(client, pod, label=None, annotation=template_hash)
+    _patch(client, pod, _replicas.find_controller(pod), label=None, annotation=template_hash)
 
 
-def put_back(client: _client.Client, pods: Iterable[KubernetesObject]) -> None:
-    """Return released pods to their ReplicaSets, which then delete the surplus."""
+def put_back(client: _client.Client, pods: Iterable[KubernetesObject]) -> list[str]:
+    """Return released pods to their ReplicaSets, which then delete the surplus. Return a warning for each that stays out.
+
+    A policy or a webhook of one namespace must not keep a node cordoned.
+    """
+    warnings = []
     for pod in pods:
-        template_hash = _replicas.get_released_hash(pod)
-        if template_hash and not pod["metadata"].get("deletionTimestamp"):
-            _patch(client, pod, label=template_hash, annotation=None)
+        owner = _replicas.find_former_controller(pod)
+        if not owner or pod["metadata"].get("deletionTimestamp"):
+            continue
+        try:
+            _patch(client, pod, owner, label=_replicas.get_released_hash(pod), annotation=None)
+        except _client.KubernetesError as error:
+            # This raises if the API server is at fault, and the caller then tries again.
+            client.wait_ready(0)
+            warnings.append(
+                f"The pod {_drain_plan.format_pod_name(pod)} cannot be put back into its ReplicaSet: {error} "
+                "Delete it once its Deployment has another ready pod."
+            )
+    return warnings
 
 
-def _patch(client: _client.Client, pod: KubernetesObject, *, label: Optional[str], annotation: Optional[str]) -> None:
+def _patch(
+    client: _client.Client,
+    pod: KubernetesObject,
+    replica_set: KubernetesObject,
+    *,
+    label: Optional[str],
+    annotation: Optional[str],
+) -> None:
     metadata = pod["metadata"]
     owners = [
-        {**owner, "controller": bool(label)} if owner["kind"] == "ReplicaSet" else owner
-        for owner in metadata.get("ownerReferences") or []
+        {**owner, "controller": bool(label)} if owner == replica_set else owner for owner in metadata["ownerReferences"]
     ]
     changes: dict[str, Any] = {
         "labels": {_replicas.TEMPLATE_HASH: label},

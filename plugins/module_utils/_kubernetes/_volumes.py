@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import itertools
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import TypedDict
 
@@ -71,14 +72,16 @@ def _select_nodes(term: KubernetesObject, by_hostname: Mapping[str, list[Kuberne
 
 
 def matches_node(selector: KubernetesObject, node: KubernetesObject) -> bool:
-    """Return whether a node may meet the required node affinity of a volume or a pod."""
+    """Return whether a node meets the required node affinity of a volume or a pod."""
     return any(_matches_term(term, node["metadata"]) for term in selector.get("nodeSelectorTerms") or ())
 
 
 def _matches_term(term: KubernetesObject, metadata: KubernetesObject) -> bool:
     values = {**(metadata.get("labels") or {}), "metadata.name": metadata["name"]}
     requirements = [*(term.get("matchExpressions") or ()), *(term.get("matchFields") or ())]
-    return all(_may_match(requirement, values.get(requirement["key"])) for requirement in requirements)
+    results = [_meets(requirement, values.get(requirement["key"])) for requirement in requirements]
+    # An empty term matches no node.
+    return bool(results) and all(results)
 
 
 def _list_required_values(requirements: Iterable[KubernetesObject], key: str) -> list[str]:
@@ -89,17 +92,20 @@ def _list_required_values(requirements: Iterable[KubernetesObject], key: str) ->
     return values
 
 
-def _may_match(requirement: KubernetesObject, value: str | None) -> bool:
-    """Return whether a value may meet a requirement.
-
-    Gt and Lt count as Exists, because naming one volume too many does no harm.
-    """
+def _meets(requirement: KubernetesObject, value: str | None) -> bool:
     operator = requirement["operator"]
-    is_listed = value in (requirement.get("values") or ())
+    values = requirement.get("values") or ()
     if operator == "In":
-        return is_listed
+        return value in values
     if operator == "NotIn":
-        return not is_listed
-    if operator == "DoesNotExist":
-        return value is None
-    return value is not None
+        return value not in values
+    if operator in ("Gt", "Lt"):
+        return any(compare_numbers(value or "", operator, limit) for limit in values)
+    return (value is not None) == (operator == "Exists")
+
+
+def compare_numbers(value: str, operator: str, limit: str) -> bool:
+    """Apply the operator Gt or Lt. A text that is no integer meets neither."""
+    if not all(re.fullmatch(r"[+-]?[0-9]{1,19}", text) for text in (value, limit)):
+        return False
+    return int(value) > int(limit) if operator == "Gt" else int(value) < int(limit)

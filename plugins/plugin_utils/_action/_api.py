@@ -9,7 +9,7 @@ import dataclasses
 import itertools
 import math
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
@@ -131,6 +131,7 @@ class ApiAction(_host_action.HostAction):
         timeout: float,
         merge: Callable[[Result, Result], Result],
         tells_waited: bool = False,
+        carries: Sequence[str] = (),
     ) -> Result:
         """Run the module repeatedly until it waits for nothing, and print what it waits for.
 
@@ -140,18 +141,21 @@ class ApiAction(_host_action.HostAction):
             timeout: total time to wait in seconds.
             merge: merges the result so far with the next one.
             tells_waited: whether the module gets the seconds so far, in its option C(waited).
+            carries: results that are only for the next execution, which gets them as options of the same names.
         """
         short_name = self._task.action.rsplit(".", 1)[-1]
         module = f"quorate.kubernetes.{short_name}"
         result: Result = {}
+        carried: dict[str, Any] = {}
         start_time = time.monotonic()
         for executions, (seconds, is_last) in enumerate(split_wait(timeout), 1):
             if executions > 1:
                 _host_action.count_execution(self, kind=_executions.REPEAT, name=module)
-            module_args = {**arguments, "wait_part": {"seconds": seconds, "last": is_last}}
+            module_args = {**arguments, **carried, "wait_part": {"seconds": seconds, "last": is_last}}
             if tells_waited:
                 module_args["waited"] = time.monotonic() - start_time
             latest = self._execute_module(module_name=module, module_args=module_args, task_vars=task_vars)
+            carried = {name: latest.pop(name) for name in carries if name in latest}
             merged = merge(result, latest) if result else latest
             result = {**merged, "executions": executions}
             if latest.get("failed") or latest.get("unreachable") or not latest.get("waiting"):

@@ -48,8 +48,7 @@ NOT_FOR_POOLS = {
     "node_ignores_network_policy": "Use an image whose kernel can enforce policies",
     "node_metrics": "Run a DaemonSet for the metrics of its machines",
     **dict.fromkeys(_NETWORK_WIDE, _SET_FOR_ALL_NODES),
-    **dict.fromkeys(("workers_batch", "workers_drain", "workers_drain_timeout"), _SET_FOR_ALL_NODES),
-    **dict.fromkeys(("workers_drain_last_replica", "workers_drain_surge"), _SET_FOR_ALL_NODES),
+    **dict.fromkeys(("workers_batch", "workers_drain"), _SET_FOR_ALL_NODES),
 }
 
 

@@ -85,6 +85,19 @@ def find_problems(
                 yield Problem(place=str(file), what=what, remedy=remedy)
 
 
+def find_warnings_for_pools(*, read: Collection[str], lost: Callable[[Path], list[str]]) -> Iterator[str]:
+    """Name the variables of the group workers, for a cluster whose workers are all in pools."""
+    for directory in sorted(read):
+        for entry in sorted(Path(directory, "group_vars").glob("workers*")):
+            files = _list_files(entry, "workers") if entry.name.partition(".")[0] == "workers" else ()
+            for file, _ending in files:
+                if variables := lost(file):
+                    yield (
+                        f"{show_hosts(variables)} in {file} would have no effect, because the group workers has no host. "
+                        "For the nodes of pools, use group_vars/all.yml or the settings of the pool."
+                    )
+
+
 def _collect_groups(groups: Mapping[str, Collection[str]], cluster_hosts: set[str]) -> _Targets:
     in_cluster = {name for name, members in groups.items() if not cluster_hosts.isdisjoint(members)}
     non_empty = {name for name, members in groups.items() if members}

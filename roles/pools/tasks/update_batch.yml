@@ -18,14 +18,12 @@
     server: "{{ __pools_server }}"
     pki_directory: "{{ pools_pki_directory }}"
     pki_passphrase: "{{ pools_pki_passphrase }}"
-    nodes: "{{ __pools_now.nodes }}"
+    nodes: "{{ __pools_drain.nodes }}"
     state: drained
-    delete_emptydir_data: "{{ workers_drain_emptydir | default(true) }}"
-    force: "{{ workers_drain_unmanaged | default(false) }}"
-    last_replica: "{{ workers_drain_last_replica | default(omit) }}"
-    surge: "{{ workers_drain_surge | default(omit) }}"
     uncordon_on_failure: true
-    wait_timeout: "{{ workers_drain_timeout | default(300) }}"
+    wait_timeout: "{{ __pools_drain.timeout }}"
+  vars:
+    __pools_drain: "{{ lookup('quorate.kubernetes.drain_settings', __pools_now.nodes | map(attribute='name') | list, nodes=__pools_read.nodes) }}"
   when: __pools_drains and __pools_now.nodes | length > 0
 
 - name: Mark the canary

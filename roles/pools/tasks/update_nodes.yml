@@ -34,7 +34,7 @@
     server: "{{ __pools_server }}"
     pki_directory: "{{ pools_pki_directory }}"
     pki_passphrase: "{{ pools_pki_passphrase }}"
-    drained_nodes: "{{ __pools_plan.batches }}"
+    drains: "{{ query('quorate.kubernetes.drain_settings', *__pools_plan.batches, nodes=__pools_read.nodes) }}"
   when: __pools_drains and __pools_plan.batches | length > 0
 
 - name: Update each canary

@@ -14,8 +14,9 @@ remove_abandon_volumes: false
 remove_force: false
 
 # Seconds to wait until the nodes are drained. Whether to evict pods with emptyDir volumes, whose data is lost, and pods without a controller.
-remove_drain_timeout: 300
-remove_drain_emptydir: true
+# Unless you set them, each node has its own workers_drain_timeout, workers_drain_emptydir and workers_drain_unmanaged.
+remove_drain_timeout: "{{ workers_drain_timeout | default(300) }}"
+remove_drain_emptydir: "{{ workers_drain_emptydir | default(true) }}"
 remove_drain_unmanaged: false
 
 # PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.

@@ -53,17 +53,15 @@ argument_specs:
         default: false
       remove_drain_timeout:
         description:
-          - Seconds to wait until all nodes that leave are drained.
+          - Seconds to wait until all nodes that leave are drained. By default the longest C(workers_drain_timeout) of these nodes.
         type: int
-        default: 300
       remove_drain_emptydir:
         description:
-          - Whether to evict pods with C(emptyDir) volumes. The data in these volumes is lost.
+          - Whether to evict pods with C(emptyDir) volumes. The data in these volumes is lost. By default C(workers_drain_emptydir) of each node.
           - An empty value is refused.
         type: bool
-        default: true
       remove_drain_unmanaged:
         description:
-          - Whether to evict pods without a controller. Nothing creates them again.
+          - Whether to evict pods without a controller. Nothing creates them again. Unless you set it, C(workers_drain_unmanaged) of each node applies.
         type: bool
         default: false

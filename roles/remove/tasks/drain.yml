@@ -4,7 +4,7 @@
     server: "{{ cluster_topology.api.local }}"
     pki_directory: "{{ remove_pki_directory }}"
     pki_passphrase: "{{ remove_pki_passphrase }}"
-    drained_nodes: ["{{ remove_plan.drained | map(attribute='name') | list }}"]
+    drains: ["{{ __remove_drain }}"]
   when: remove_plan.drained | length > 0
 
 - name: Drain the nodes that leave
@@ -12,12 +12,8 @@
     server: "{{ cluster_topology.api.local }}"
     pki_directory: "{{ remove_pki_directory }}"
     pki_passphrase: "{{ remove_pki_passphrase }}"
-    nodes: "{{ remove_plan.drained }}"
+    nodes: "{{ __remove_drain.nodes }}"
     state: drained
-    delete_emptydir_data: "{{ remove_drain_emptydir }}"
-    force: "{{ remove_drain_unmanaged }}"
-    last_replica: "{{ workers_drain_last_replica | default(omit) }}"
-    surge: "{{ workers_drain_surge | default(omit) }}"
     uncordon_on_failure: true
-    wait_timeout: "{{ remove_drain_timeout }}"
+    wait_timeout: "{{ __remove_drain.timeout }}"
   when: remove_plan.drained | length > 0

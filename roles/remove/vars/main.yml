@@ -25,3 +25,6 @@ __remove_settle: >-
 
 # The nodes that the API still has after the run has deleted them.
 __remove_remaining_nodes: "{{ remove_nodes.nodes | selectattr('name', 'in', remove_plan.deleted | map(attribute='name') | list) | list }}"
+
+__remove_drain: >-
+  {{ lookup('quorate.kubernetes.drain_settings', remove_plan.drained | map(attribute='name') | list, nodes=remove_nodes.nodes, removes=true) }}

@@ -92,6 +92,7 @@ argument_specs:
       workers_drain_timeout:
         description:
           - Seconds to wait until a node is drained. After that the node is uncordoned, and the run stops.
+          - A pod that is evicted late gets as many seconds to terminate.
         type: int
         default: 300
       workers_drain_emptydir:
@@ -107,7 +108,7 @@ argument_specs:
         default: false
       workers_drain_last_replica:
         description:
-          - What a drain does with the last ready replica of an application that has several, and no PodDisruptionBudget. Also for C(remove) and pools.
+          - What a drain does with the last ready replica of an application that has several, and no PodDisruptionBudget.
           - V(wait) waits for another ready replica, for at most half of the timeout of the drain. If none comes, it evicts the pod with a warning.
           - V(stop) waits likewise, but then stops the run. V(evict) does not wait.
         type: str
@@ -115,7 +116,7 @@ argument_specs:
         default: wait
       workers_drain_surge:
         description:
-          - Whether a drain starts the new pod of a Deployment with one replica before it evicts the old one. Also for C(remove) and pools.
+          - Whether a drain starts the new pod of a Deployment with one replica before it evicts the old one.
           - The strategy of the Deployment has to allow a second pod, and two nodes have to be able to use its volumes.
         type: bool
         default: false

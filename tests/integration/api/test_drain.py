@@ -2,11 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
-import json
-import threading
-import time
-import uuid
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
@@ -15,138 +10,36 @@ import pytest
 
 from tests.cluster.workload import is_ready
 
-from . import harness
-
-START_SECONDS = 1.0
-CONTROLLERS = "statefulset-controller,garbage-collector-controller,persistentvolume-binder-controller"
+from . import drain_cases, harness
+from .shop import Shop, is_cordoned, open_shop, start_cluster
 
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[harness.Cluster]:
     """A cluster of its own, because the scheduler would bind the pods of other tests."""
-    flags = [f"--controllers={harness.CONTROLLERS},{CONTROLLERS}"]
-    with (
-        harness.start_cluster(tmp_path_factory.mktemp("drain"), controller_flags=flags) as running,
-        harness.run_scheduler(running),
-    ):
+    with start_cluster(tmp_path_factory.mktemp("drain")) as running:
         yield running
-
-
-class Shop:
-    """A namespace with nodes of its own. Its pods need a second to start, and never get ready while `starts` is false."""
-
-    def __init__(self, cluster: harness.Cluster) -> None:
-        self.cluster = cluster
-        self.name = f"shop-{uuid.uuid4().hex[:8]}"
-        self.starts = True
-        self._pods = f"/api/v1/namespaces/{self.name}/pods"
-        self._first_seen: dict[str, float] = {}
-
-    def create(self, path: str, body: dict[str, Any]) -> None:
-        response = self.cluster.api.request(path, method="POST", body=body)
-        assert response.status == 201, response.text
-
-    def add_node(self, suffix: str) -> str:
-        name = f"{self.name}-{suffix}"
-        path = f"/api/v1/nodes/{name}"
-        self.cluster.create_node(name)
-        self.cluster.patch(path, {"metadata": {"labels": {"shop": self.name, "kubernetes.io/hostname": name}}})
-        self.cluster.patch(f"{path}/status", {"status": {"allocatable": {"cpu": "2", "memory": "1Gi", "pods": "110"}}})
-        return name
-
-    def path(self, name: str = "", *, kind: str = "Deployment") -> str:
-        return f"/apis/apps/v1/namespaces/{self.name}/{kind.lower()}s/{name}".rstrip("/")
-
-    def deploy(self, name: str, replicas: int, *, kind: str = "Deployment", pod: Any = (), **spec: Any) -> None:
-        labels = {"app": name}
-        containers = [{"name": "web", "image": "example.com/web:1"}]
-        pod_spec = {"nodeSelector": {"shop": self.name}, "containers": containers, **dict(pod)}
-        template = {"metadata": {"labels": labels}, "spec": pod_spec}
-        spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template, **spec}
-        self.create(self.path(kind=kind), {"metadata": {"name": name}, "spec": spec})
-        harness.wait_for(
-            lambda: self.cluster.api.get(self.path(name, kind=kind))["status"].get("readyReplicas") == replicas,
-            description=f"the pods of {name}",
-        )
-
-    def add_budget(self, name: str, **spec: Any) -> None:
-        path = f"/apis/policy/v1/namespaces/{self.name}/poddisruptionbudgets"
-        self.create(path, {"metadata": {"name": name}, "spec": {"selector": {"matchLabels": {"app": name}}, **spec}})
-        harness.wait_for(
-            lambda: self.cluster.api.get(f"{path}/{name}")["status"]["currentHealthy"] > 0, description="the budget"
-        )
-
-    def add_local_volume(self, node: str) -> dict[str, Any]:
-        """Create a volume and its claim, and return the part of a pod that uses it."""
-        common = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
-        term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]}
-        source = {"local": {"path": "/data"}, "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}}
-        volume = {**common, **source, "capacity": {"storage": "1Gi"}}
-        self.create("/api/v1/persistentvolumes", {"metadata": {"name": node}, "spec": volume})
-        claim = {**common, "volumeName": node, "resources": {"requests": {"storage": "1Gi"}}}
-        self.create(
-            f"/api/v1/namespaces/{self.name}/persistentvolumeclaims", {"metadata": {"name": "data"}, "spec": claim}
-        )
-        return {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]}
-
-    def pods(self, name: str = "") -> list[dict[str, Any]]:
-        return list(self.cluster.api.get(self._pods, query={"labelSelector": name and f"app={name}"})["items"])
-
-    def drain(self, node: str, **options: Any) -> dict[str, Any]:
-        return self.cluster.run_module("node", name=node, state="drained", **{"wait_timeout": 120, **options})
-
-    def predict(self, *nodes: str, **options: Any) -> dict[str, str]:
-        batch = {node: {"drained": True, "last_replica": "wait", "surge": False, **options} for node in nodes}
-        return self.by_name(self.cluster.run_module("applications_info", batches=[batch]))
-
-    def by_name(self, result: dict[str, Any]) -> dict[str, str]:
-        assert not result.get("failed"), result["msg"]
-        return {name.rpartition("/")[2]: reason for name, reason in result["downtime"].items()}
-
-    @contextlib.contextmanager
-    def outages(self) -> Iterator[set[str]]:
-        """Afterwards, the set has the applications that had no ready pod at some revision of the API."""
-        listed = self.cluster.api.get(self._pods)
-        down: set[str] = set()
-        yield down
-        query = {"watch": "true", "resourceVersion": listed["metadata"]["resourceVersion"], "timeoutSeconds": "1"}
-        ready = {pod["metadata"]["uid"]: pod["metadata"]["labels"]["app"] for pod in listed["items"] if is_ready(pod)}
-        applications = set(ready.values())
-        for line in self.cluster.api.request(self._pods, query=query).text.splitlines():
-            pod = json.loads(line)["object"]
-            ready.pop(pod["metadata"]["uid"], None)
-            if is_ready(pod) and not pod["metadata"].get("deletionTimestamp"):
-                ready[pod["metadata"]["uid"]] = pod["metadata"]["labels"]["app"]
-            down |= applications.difference(ready.values())
-
-    def run_kubelets(self, stop: threading.Event) -> None:
-        while not stop.wait(0.2):
-            for pod in self.pods():
-                metadata = pod["metadata"]
-                if metadata.get("deletionTimestamp"):
-                    options = {"gracePeriodSeconds": 0, "preconditions": {"uid": metadata["uid"]}}
-                    self.cluster.api.request(f"{self._pods}/{metadata['name']}", method="DELETE", body=options)
-                elif pod["spec"].get("nodeName") and not is_ready(pod) and self.starts:
-                    since = self._first_seen.setdefault(metadata["uid"], time.monotonic())
-                    if time.monotonic() > since + START_SECONDS:
-                        with contextlib.suppress(AssertionError):  # the pod may be gone
-                            self.cluster.set_pod_running(metadata["name"], self.name)
 
 
 @pytest.fixture
 def shop(cluster: harness.Cluster) -> Iterator[Shop]:
-    created = Shop(cluster)
-    created.create("/api/v1/namespaces", {"metadata": {"name": created.name}})
-    stop = threading.Event()
-    with ThreadPoolExecutor(1) as threads:
-        kubelets = threads.submit(created.run_kubelets, stop)
-        yield created
-        stop.set()
-        kubelets.result()
+    with open_shop(cluster) as opened:
+        yield opened
 
 
-def is_cordoned(shop: Shop, node: str) -> bool:
-    return bool(shop.cluster.api.get(f"/api/v1/nodes/{node}")["spec"].get("unschedulable"))
+@pytest.mark.parametrize("case", drain_cases.CASES)
+def test_drain_does_at_least_as_well_as_kubectl(cluster: harness.Cluster, case: drain_cases.Case) -> None:
+    """Each of them drains its own copy of the case."""
+    with ThreadPoolExecutor(2) as threads:
+        own_run = threads.submit(drain_cases.run, cluster, case, drain=drain_cases.drain_with_module)
+        kubectl_run = threads.submit(drain_cases.run, cluster, case, drain=drain_cases.drain_with_kubectl)
+    own, kubectl = own_run.result(), kubectl_run.result()
+    assert (not own.error, not kubectl.error) == (case.succeeds, case.kubectl_succeeds), (own.error, kubectl.error)
+    assert own.down == case.down
+    if not kubectl.error:
+        assert own.down <= kubectl.down
+        assert own.evictions <= kubectl.evictions
+        assert own.left == kubectl.left
 
 
 def test_preview_names_exactly_the_applications_that_the_drain_takes_down(shop: Shop) -> None:
@@ -305,3 +198,92 @@ def test_wait_is_bounded_across_the_executions_of_a_task(shop: Shop) -> None:
     assert (result["executions"], len(result["evicted"])) == (2, 2)
     assert "within 13 s" in shop.by_name(result)["web"]
     assert f"The last ready pod of Deployment {shop.name}/web was evicted" in " ".join(result["output"].split())
+
+
+@pytest.mark.long
+def test_pod_that_comes_back_stays_across_the_executions_of_a_task(shop: Shop) -> None:
+    node = shop.add_node("a")
+    shop.deploy("operator", 1, pod=drain_cases.TOLERANT)
+    shop.deploy("slow", 1, pod={"terminationGracePeriodSeconds": 14})
+    shop.uses_grace_period = {"slow"}
+    result = shop.cluster.run_playbook("node", name=node, state="drained", wait_timeout=120)
+    assert (result["executions"] > 1, len(result["evicted"]), "listed_pods" in result) == (True, 2, False)
+    [operator] = shop.pods("operator")
+    assert result["left"] == [f"pod {shop.name}/{operator['metadata']['name']}: it came to the node despite the cordon"]
+
+
+@pytest.mark.long
+def test_replica_that_comes_back_is_no_replacement(shop: Shop) -> None:
+    node = shop.add_node("a")
+    shop.deploy("web", 2, pod=drain_cases.TOLERANT)
+    assert "ignores the cordon" in shop.drain(node, last_replica="stop")["msg"]
+
+
+@pytest.mark.long
+def test_replacement_has_to_be_ready_for_min_ready_seconds(shop: Shop) -> None:
+    node = shop.add_node("a")
+    shop.deploy("web", 2, minReadySeconds=500)
+    shop.add_node("b")
+    held = shop.drain(node, wait_timeout=3600, wait_part={"seconds": 0, "last": False})
+    assert (held["evicted"], len(held["waiting"])) == ([], 2)
+    assert "minReadySeconds" in held["waiting"][0]
+    with shop.outages() as down:
+        shop.cluster.patch(shop.path("web"), {"spec": {"minReadySeconds": 2}})
+        assert shop.by_name(shop.drain(node)) == {}
+    assert down == set()
+
+
+@pytest.mark.parametrize(
+    "budget",
+    [
+        pytest.param({"maxUnavailable": 0}, id="none unavailable"),
+        pytest.param({"minAvailable": "100%"}, id="all available", marks=pytest.mark.long),
+    ],
+)
+def test_surge_does_not_get_around_a_budget(shop: Shop, budget: dict[str, Any]) -> None:
+    node = shop.add_node("a")
+    shop.deploy("web", 1)
+    shop.add_budget("web", **budget)
+    shop.add_node("b")
+    [old] = shop.pods()
+    assert shop.predict(node) == shop.predict(node, surge=True) == {}
+    result = shop.drain(node, surge=True, wait_part={"seconds": 1, "last": False})
+    assert "allows no disruption" in result["waiting"][0]
+    assert [pod["metadata"]["labels"] for pod in shop.pods()] == [old["metadata"]["labels"]]
+
+
+@pytest.mark.long
+def test_budget_decides_if_a_quota_forbids_the_second_pod(shop: Shop) -> None:
+    node = shop.add_node("a")
+    shop.deploy("web", 1)
+    shop.add_budget("web", maxUnavailable=1)
+    shop.add_quota(pods=1)
+    shop.add_node("b")
+    assert set(shop.by_name(shop.drain(node, surge=True, last_replica="stop", wait_timeout=20))) == {"web"}
+
+
+@pytest.mark.long
+def test_pod_that_cannot_be_put_back_keeps_no_node_cordoned(shop: Shop) -> None:
+    node = shop.add_node("a")
+    shop.deploy("web", 1)
+    shop.starts = False
+    assert shop.drain(node, surge=True, wait_part={"seconds": 0, "last": False})["waiting"]
+    shop.add_dead_webhook("UPDATE", "pods")
+    result = shop.cluster.run_module("node", name=node, state="uncordoned", wait_timeout=5)
+    assert (result.get("failed"), is_cordoned(shop, node)) == (None, False)
+    assert "cannot be put back" in str(result["warnings"])
+
+
+@pytest.mark.long
+def test_each_node_of_a_drain_has_its_own_settings(shop: Shop) -> None:
+    careful = shop.add_node("a")
+    shop.deploy("surged", 1)
+    other = shop.add_node("b")
+    shop.cluster.patch(f"/api/v1/nodes/{careful}", {"spec": {"taints": [{"key": "full", "effect": "NoSchedule"}]}})
+    shop.deploy("evicted", 1)
+    shop.add_node("c")
+    with shop.outages() as down:
+        result = shop.cluster.run_module(
+            "node", nodes=[{"name": careful, "surge": True}, {"name": other}], state="drained"
+        )
+    assert down == set(shop.by_name(result)) == {"evicted"}

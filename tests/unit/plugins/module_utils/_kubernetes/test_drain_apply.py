@@ -74,8 +74,8 @@ def draining(api: FakeApi, monkeypatch: pytest.MonkeyPatch) -> _drain_apply.Drai
     monkeypatch.setattr(_drain_apply, "POLL_SECONDS", 0.01)
     monkeypatch.setattr(_drain_plan, "BACKOFF_SECONDS", (0.02,))
     client: Any = api
-    guard = _replica_guard.ReplicaGuard(client, last_replica="wait", surge=False, seconds=0, since=0)
-    return _drain_apply.Drainer(client, options=_drain_plan.DrainOptions(), grace_period=None, guard=guard)
+    guard = _replica_guard.ReplicaGuard(client, options={"w1": _replica_guard.GuardOptions()}, seconds=0, since=0)
+    return _drain_apply.Drainer(client, options={"w1": _drain_plan.DrainOptions()}, grace_period=None, guard=guard)
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,8 @@ def pod(**more: Any) -> dict[str, Any]:
     metadata: dict[str, Any] = {"namespace": "shop", "name": "web", "uid": "u", **more.pop("metadata", {})}
     if "owner" in more:
         kind, name = more.pop("owner").split("/")
-        metadata["ownerReferences"] = [{"kind": "Other", "name": "x"}, {"kind": kind, "name": name, "controller": True}]
+        controller = {"apiVersion": more.pop("api", "apps/v1"), "kind": kind, "name": name, "controller": True}
+        metadata["ownerReferences"] = [{"apiVersion": "v1", "kind": "Other", "name": "x"}, controller]
     return {
         "metadata": metadata,
         "spec": {"nodeName": "w1", **more.pop("spec", {})},
@@ -54,6 +55,7 @@ TERMINATING = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
             pod(owner="DaemonSet/old"), {}, "refuse", "its DaemonSet old is gone", id="pod of a deleted DaemonSet"
         ),
         pytest.param(pod(owner="DaemonSet/old"), {"force": True}, "evict", "", id="pod of a deleted DaemonSet, forced"),
+        pytest.param(pod(owner="DaemonSet/old", api="a.io/v1"), {}, "evict", "", id="DaemonSet of an operator"),
         pytest.param(pod(), {}, "refuse", "it has no controller", id="no controller"),
         pytest.param(pod(), {"force": True}, "evict", "", id="no controller, forced"),
         pytest.param(

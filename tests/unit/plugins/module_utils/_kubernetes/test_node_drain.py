@@ -106,7 +106,7 @@ def test_api_server_that_restarts_forbids_requests_at_first(server: Server) -> N
 @pytest.mark.parametrize("status", [400, 401, 403, 422])
 @pytest.mark.parametrize("pattern", ["GET .*/pods", PATCH, EVICTION])
 def test_error_that_cannot_pass_fails_at_once(server: Server, pattern: str, status: int) -> None:
-    server.fail(pattern, status, until=1)
+    server.fail(pattern, status, until=_node_drain.SCHEDULER_SECONDS + 1)
     with pytest.raises(_client.KubernetesError, match=f"HTTP {status}"):
         server.run()
     assert not server.cordoned
@@ -197,3 +197,22 @@ def test_controller_manager_is_awaited_only_before_an_eviction(
     server.run()
     assert waits == ([pods] if pods else [])
     assert server.cordoned
+
+
+def test_pod_that_the_scheduler_binds_just_after_the_cordon_is_evicted(
+    server: Server, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def bind(_seconds: float) -> None:
+        monkeypatch.setattr(server.clock, "sleep", sleep)
+        server.pods.append(pod("late"))
+
+    sleep = server.clock.sleep
+    monkeypatch.setattr(_controllers, "await_leader", lambda _client: None)
+    monkeypatch.setattr(server.clock, "sleep", bind)
+    assert server.run()["evicted"] == ["shop/late", "shop/web"]
+
+
+def test_pods_that_came_since_the_first_execution_neither_go_nor_stop_the_drain(server: Server) -> None:
+    server.pods += [pod("again"), pod("helper", ownerReferences=[])]
+    result = server.run(listed_pods=["uid-web"])
+    assert (result["evicted"], result["waiting"], len(result["left"])) == (["shop/web"], [], 2)

@@ -1,13 +1,16 @@
-"""Two drains that judge at the same moment, which a real API server cannot be made to show."""
+"""What a real API server cannot be made to show, such as two drains that judge at the same moment, or only slowly."""
 
 from __future__ import annotations
 
 import uuid
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _replica_guard
+import pytest
 
-from .test_replicas import owned_by, pod
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan, _replica_guard
+from tests.clock import Clock
+
+from .test_replicas import UNSCHEDULABLE, owned_by, pod
 
 
 class FakeApi:
@@ -29,7 +32,7 @@ class FakeApi:
 
 
 def build_guard(api: Any) -> _replica_guard.ReplicaGuard:
-    return _replica_guard.ReplicaGuard(api, last_replica="wait", surge=False, seconds=0, since=0)
+    return _replica_guard.ReplicaGuard(api, options={"w1": _replica_guard.GuardOptions()}, seconds=0, since=0)
 
 
 def test_second_drain_waits_until_the_first_has_evicted() -> None:
@@ -44,3 +47,56 @@ def test_large_workload_is_read_only_up_to_another_ready_pod() -> None:
     api = FakeApi(2000)
     with build_guard(api).judge(api.pods[0]) as verdict:
         assert (verdict, api.pages) == (_replica_guard.Verdict(), 2)
+
+
+class PendingApi(FakeApi):
+    """The second pod is unschedulable. Beside the drained node, there is one other."""
+
+    def __init__(self, node: dict[str, Any], *, has_autoscaler: bool) -> None:
+        super().__init__(2)
+        self.pods[1] = pod(UNSCHEDULABLE, uid="1", **owned_by("StatefulSet", "web"))
+        self.nodes = [{**CORDONED, "metadata": {**BY_RUN, "name": "w1"}}, {"metadata": {"name": "w2"}, **node}]
+        self.has_autoscaler = has_autoscaler
+
+    def get(self, path: str) -> Any:
+        return self.has_autoscaler if path == _replica_guard.AUTOSCALER_STATUS else self.workload
+
+    def list_objects(self, _path: str) -> Any:
+        return []
+
+    def request(self, _method: str, path: str, **_options: Any) -> Any:
+        return {"items": self.nodes if path.endswith("/nodes") else self.pods}
+
+
+CORDONED = {"spec": {"unschedulable": True}}
+BY_RUN = {"name": "w2", "annotations": {_node_plan.CORDONED_BY: "quorate"}}
+
+
+def tainted(key: str) -> dict[str, Any]:
+    return {"spec": {"taints": [{"key": key, "effect": "NoSchedule"}]}}
+
+
+@pytest.mark.parametrize(
+    ("node", "has_autoscaler", "waits"),
+    [
+        pytest.param({"spec": {}}, False, True, id="full"),
+        pytest.param(tainted("node.kubernetes.io/not-ready"), False, True, id="NotReady"),
+        pytest.param({**CORDONED, "metadata": BY_RUN}, False, True, id="cordoned by another run"),
+        pytest.param(CORDONED, False, False, id="cordoned by a person"),
+        pytest.param(tainted("gpu"), False, False, id="tainted"),
+        pytest.param(tainted("gpu"), True, True, id="autoscaler"),
+    ],
+)
+def test_last_replica_goes_early_only_if_no_node_will_take_the_other(
+    node: dict[str, Any], has_autoscaler: bool, waits: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    clock = Clock()
+    monkeypatch.setattr(_replica_guard, "time", clock)
+    api: Any = PendingApi(node, has_autoscaler=has_autoscaler)
+    guard = _replica_guard.ReplicaGuard(api, options={"w1": _replica_guard.GuardOptions()}, seconds=150, since=0)
+    holds = []
+    for _look in range(3):
+        with guard.judge(api.pods[0]) as verdict:
+            holds.append(bool(verdict.hold))
+        clock.sleep(100)
+    assert holds == [True, waits, False]

@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: drains_pools
+short_description: Internal. Read whether this run drains the nodes of pools before it updates them
+version_added: 1.0.0
+author: quorate.kubernetes contributors (@quorate)
+description:
+  - Reads C(upgrade_drain) or C(workers_drain) for the nodes of pools, and not for the host that runs the task.
+extends_documentation_fragment:
+  - quorate.kubernetes._internal.lookup
+"""
+
+EXAMPLES = r"""
+- name: Say whether the nodes of pools are drained
+  ansible.builtin.debug:
+    msg: "{{ lookup('quorate.kubernetes.drains_pools') }}"
+"""
+
+RETURN = r"""
+_raw:
+  description: Whether they are drained.
+  type: list
+  elements: bool
+"""
+
+from typing import Any, Optional
+
+from ansible.plugins.lookup import LookupBase
+from ansible.utils.display import Display
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _drain_settings
+
+
+class LookupModule(LookupBase):
+    """Decides for all pools together."""
+
+    def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:  # noqa: ARG002 - the signature is Ansible's
+        settings = _drain_settings.DrainSettings(
+            self._templar, variables or {}, play_variables=_run_folder.read(_drain_settings.PLAY_VARIABLES, [])
+        )
+        drains = settings.drains_pools(playbook_drains=_run_plan.load().cluster.playbook.drains)
+        for warning in settings.warnings:
+            Display().warning(warning)
+        return [drains]
