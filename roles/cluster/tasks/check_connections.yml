@@ -45,7 +45,7 @@
 - name: Check that the hosts reach each other
   quorate.kubernetes.connection_check:
     stage: "{{ __cluster_check }}"
-  register: __cluster_checked
+  register: __cluster_connections
   # One verdict for all hosts.
   run_once: true
 
@@ -54,7 +54,7 @@
     name: "{{ item.key }}"
     groups: workers_left_out
     __cluster_reason: "{{ item.value }}"
-  loop: "{{ __cluster_checked.left_out | dict2items }}"
+  loop: "{{ __cluster_connections.left_out | dict2items }}"
   loop_control:
     label: "{{ item.key }}"
   changed_when: false
