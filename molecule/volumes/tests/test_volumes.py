@@ -141,6 +141,7 @@ def test_bucket_has_no_secret(reader):
 
 def test_only_the_annotation_of_a_pod_leaves_its_volume_out(reader, kubectl):
     claim, label = ("pvc/cache", "--namespace=shop"), "velero.io/exclude-from-backup"
+    back_up(reader)
     kubectl("create", "--filename=-", stdin=CACHE.read_text(encoding="utf-8").replace("IMAGE", BUSYBOX))
     reader.type(WAIT_FOR_CACHE)
     reader.type("kubectl exec deployment/cache --namespace=shop -- sh -c 'echo cached > /data/file'")
