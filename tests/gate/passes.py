@@ -47,7 +47,7 @@ def record(path: Path, scenario: str, latest: Pass) -> None:
 
 def is_whole_run() -> bool:
     """Return whether the run has left out no tests."""
-    if os.environ.get("QUORATE_TEST_SHORT") or os.environ.get("QUORATE_TEST_FILES"):
+    if any(os.environ.get(name) for name in ("QUORATE_TEST_SHORT", "QUORATE_TEST_FILES", "PYTEST_ADDOPTS")):
         return False
     return os.environ.get("QUORATE_TEST_RELEASE") != "no"
 
