@@ -41,6 +41,8 @@ def has_containers(variables: Mapping[str, Mapping[str, Any]]) -> bool:
 @pytest.fixture(scope="module")
 def search(inventory: Path, hosts: Mapping[str, Host], variables: Mapping[str, Mapping[str, Any]]) -> Search:
     """A function that searches for all secrets of the cluster. It hides them from pytest, which prints the values of fixtures."""
+    if os.environ.get("QUORATE_TEST_FILES") and not inventory.exists():
+        pytest.skip("the chosen files have not built the cluster of the scenario")
     # Some scenarios stop hosts. Start them again.
     of_lab = Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory")
     subprocess.run(
