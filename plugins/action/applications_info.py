@@ -67,11 +67,14 @@ class ActionModule(_api.ApiAction):
 
     def _list_batches(self, task_vars: Mapping[str, Any]) -> list[dict[str, Any]]:
         drains = self._task.args.get("drains")
-        if drains is None:
-            of_play = _ansible.get_play_variable_names(self)
-            settings = _drain_settings.DrainSettings(self._templar, task_vars, play_variables=of_play)
+        if drains is not None:
+            return [{node["name"]: {**node, "drained": True} for node in drain["nodes"]} for drain in drains]
+        of_play = _ansible.get_play_variable_names(self)
+        settings = _drain_settings.DrainSettings(self._templar, task_vars, play_variables=of_play)
+        batches = self._task.args.get("drained_nodes")
+        if batches is None:
             return _list_planned_batches(task_vars, settings)
-        return [{node["name"]: {**node, "drained": True} for node in drain["nodes"]} for drain in drains]
+        return [{name: {**settings.describe(name), "drained": True} for name in batch} for batch in batches]
 
     def _run(self, task_vars: dict[str, Any], *, timeout: float, **options: Any) -> dict[str, Any]:
         arguments = {**self.get_host_arguments(), **options, "identity": self.identity(task_vars)}

@@ -27,6 +27,11 @@ options:
       before: Before pods are stopped. Only the first such task of a run reads RV(ready). In check mode, each one predicts RV(downtime).
       after: At the end of the run. It waits for the applications that were ready before.
     default: before
+  drained_nodes:
+    description:
+      - In place of O(drains), the batches as lists of names. Each node has the settings of the inventory.
+    type: list
+    elements: list
   drains:
     description:
       - The batches of nodes that are drained, from the lookup P(quorate.kubernetes.drain_settings#lookup). By default those in the plan of the run.
@@ -100,6 +105,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._re
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
     "moment": {"type": "str", "choices": ["before", "after"], "default": "before"},
+    "drained_nodes": {"type": "list", "elements": "list"},
     "drains": {"type": "list", "elements": "dict"},
     "batches": {"type": "list", "elements": "dict", "default": []},
     "wait_ready": {"type": "list", "elements": "str", "default": []},

@@ -47,6 +47,16 @@ def list_revisions(run):
     return [given["revisions"] for _host, module, given in run.calls if module == "pool_nodes"]
 
 
+def test_preview_of_downtime_takes_the_names_of_nodes(cluster, tmp_path):
+    arguments = {"drained_nodes": [["w0000", "w0001"]], "pki_directory": str(cluster.inventory / "pki")}
+    play = {"hosts": "masters", "gather_facts": False, "tasks": [{"quorate.kubernetes.applications_info": arguments}]}
+    playbook = tmp_path / "preview.yml"
+    playbook.write_text(yaml.safe_dump([{"import_playbook": "quorate.kubernetes.site"}, play]))
+    run = cluster.own_playbook(playbook, "--check", "--extra-vars=workers_drain_last_replica=stop").ok()
+    [[batch]] = [given["batches"] for _host, module, given in run.calls if module == "applications_info"]
+    assert {name: node["last_replica"] for name, node in batch.items()} == {"w0000": "stop", "w0001": "stop"}
+
+
 def test_pool_gets_its_own_settings_and_the_guards_of_the_workers(cluster):
     revisions = list_revisions(cluster.playbook("site", "--check").ok())
     guards = {"workers_drain_last_replica": "stop", "workers_drain_surge": "yes", "workers_drain_emptydir": False}
