@@ -36,10 +36,11 @@ def probe_kubelets(context: ProbeContext) -> Iterator[Symptom]:
     deadline = time.monotonic() + TOTAL_SECONDS
 
     def ask(pair: tuple[str, str]) -> Optional[str]:
+        """Return None if the time is over."""
+        if time.monotonic() >= deadline:
+            return None
         server, node = pair
-        return (
-            _ask_kubelet(context, server=server, node=node, port=ports[node]) if time.monotonic() < deadline else None
-        )
+        return _ask_kubelet(context, server=server, node=node, port=ports[node])
 
     pairs = choose_pairs(list(context.reader.servers), list(ports))
     with ThreadPoolExecutor(THREADS) as pool:
