@@ -27,6 +27,7 @@ from tests.cluster.ssh import SSH_OPTIONS
 from tests.cluster.wait import wait_until_empty
 from tests.cluster.workload import Workload, is_ready
 from tests.gate.scenarios import find_scenario
+from tests.manual.reader import Reader
 
 ETCDCTL = f"etcdctl --endpoints=https://127.0.0.1:2379 --command-timeout=30s --dial-timeout=10s --cacert=/etc/etcd/pki/ca.crt {OPERATOR}"
 MEASUREMENTS = pytest.StashKey[list[str]]()
@@ -220,6 +221,19 @@ def kubectl(inventory: Path, find_program: Callable[[str, str], Path]) -> Callab
         return done.stdout
 
     return run
+
+
+@pytest.fixture
+def reader(inventory: Path, find_program: Callable[[str, str], Path], tmp_path: Path) -> Reader:
+    """A reader of the manual, who types its commands for the cluster of the scenario."""
+    shell = {
+        "PATH": f"{find_program('kubernetes', 'kubectl').parent}{os.pathsep}{os.environ['PATH']}",
+        "KUBECONFIG": str(inventory / "admin.kubeconfig"),
+        "no_proxy": "*",
+    }
+    directory = tmp_path / "reader"
+    directory.mkdir()
+    return Reader(directory, {}, shell).with_inventory(inventory)
 
 
 @pytest.fixture(scope="session")

@@ -5,9 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-import re
 import subprocess
-import textwrap
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -15,11 +13,10 @@ from lab import tools
 from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
 from tests.company_root import CompanyRoot, openssl
+from tests.manual.reader import blocks
 
 DOCS = Path(__file__).resolve().parents[1] / "docs"
-CREATE, INSTALL, ALLOW, CREATE_NEXT, INSTALL_NEXT = re.findall(
-    r"```sh\n(.*?) *```", (DOCS / "vault.md").read_text(), re.DOTALL
-)
+AUTHORITIES = ("kubernetes", "etcd", "front_proxy")
 
 
 class Company:
@@ -40,12 +37,17 @@ class Company:
         }
 
     def run(self, script: str) -> str:
-        command = ["sh", "-ec", textwrap.dedent(script)]
+        command = ["sh", "-ec", script]
         done = subprocess.run(
             command, cwd=self.folder, env=self._environment, capture_output=True, text=True, check=False
         )
         assert done.returncode == 0, done.stderr
         return done.stdout
+
+    def follow(self, name: str, authorities: Sequence[str] = AUTHORITIES) -> None:
+        """Run the blocks of the page that have this mark, for these CAs."""
+        for block in blocks(name):
+            self.run(block.text.replace(" ".join(AUTHORITIES), " ".join(authorities)))
 
     @contextlib.contextmanager
     def run_vault(self) -> Iterator[Company]:
@@ -74,25 +76,22 @@ class Company:
 
     def set_up(self, authorities: Sequence[str]) -> None:
         """Put these CAs of a new cluster into Vault."""
-        create, install, allow = (
-            script.replace("kubernetes etcd front_proxy", " ".join(authorities)) for script in (CREATE, INSTALL, ALLOW)
-        )
-        self.run(create)
+        self.follow("vault-create", authorities)
         for name in authorities:
             certificate = self.root.sign((self.folder / f"{name}.csr").read_text())
             (self.folder / f"{name}.crt").write_text(certificate + self.root.certificate.read_text())
         signer = (DOCS / "examples/vault-sign.py").read_text()
         signer = signer.replace("https://vault.example.com:8200", self._environment["VAULT_ADDR"])
         (self.folder / "vault-sign.py").write_text(signer.replace("~/.vault-token", f"{self.folder}/token"))
-        self.run(install)
-        self.run(allow)
+        self.follow("vault-install", authorities)
+        self.follow("vault-allow", authorities)
         self.run("vault token create -policy=cluster-signer -field=token > token")
 
     def provide_next_ca(self) -> None:
         """Prepare the rotation of the Kubernetes CA."""
-        self.run(CREATE_NEXT)
+        self.follow("vault-create-next")
         (self.folder / "next.crt").write_text(self.root.sign((self.folder / "next.csr").read_text()))
-        self.run(INSTALL_NEXT)
+        self.follow("vault-install-next")
 
     def verify(self, chain: str, *options: str) -> None:
         """Fail unless the first certificate leads to the root."""

@@ -2,7 +2,7 @@
 
 A comment directly above a block gives it a name:
 
-    <!-- run: status -->       the scenario manual uses this block as it stands
+    <!-- run: status -->       a test uses this block as it stands
     <!-- output: status -->    the scenario manual fills this block from a real run
 """
 

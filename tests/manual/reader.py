@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 import subprocess
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
@@ -19,12 +20,20 @@ from . import output, pages
 VARIABLES = "inventory/group_vars/all.yml"
 # If this is set, the real output is written into the pages.
 RECORD = "QUORATE_TEST_RECORD"
+PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
 
 
 def blocks(name: str) -> list[pages.Block]:
     """The blocks below <!-- run: name -->, which are all on one page."""
     [page] = {block.page for page in pages.for_users() for block in pages.blocks(page) if block.run == name}
     return pages.to_run(page, name)
+
+
+def read_playbook(name: str) -> list[str]:
+    """The playbook and its options in the last line of these blocks, for a test that kills the run or adds an option."""
+    line = blocks(name)[-1].text.splitlines()[-1]
+    assert line.startswith(PLAYBOOK), f"the blocks of {name} do not end with a playbook"
+    return shlex.split(line.removeprefix(PLAYBOOK))
 
 
 def replace_all(text: str, words: Mapping[str, str]) -> str:
@@ -61,6 +70,14 @@ class Reader:
     @property
     def log(self) -> Path:
         return self.directory.parent / "terminal.log"
+
+    def replacing(self, real: Mapping[str, str]) -> Reader:
+        """The same reader, who types other words in place of these examples."""
+        return replace(self, real={**self.real, **real})
+
+    def with_inventory(self, inventory: Path) -> Reader:
+        """The same reader, who types this path in place of `inventory`."""
+        return self.replacing({"inventory/": f"{inventory}/"})
 
     def text(self, block: pages.Block) -> str:
         return replace_all(block.text, self.real)
