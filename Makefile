@@ -194,7 +194,7 @@ test-packages: check-test-machine venv ## install the Debian packages that the l
 .PHONY: common-binaries
 common-binaries: test-packages ## download or build the binaries that all scenarios may use
 	@$(LAB) binaries --etcd $(TESTED_ETCD)
-	$(LAB) binaries --only agnhost
+	$(LAB) binaries --only agnhost porcupine
 
 .PHONY: tested-binaries
 tested-binaries: common-binaries ## download or build the binaries for all tests
@@ -210,7 +210,7 @@ host-image: setup ## build the image of the containers
 
 .PHONY: integrated-binaries
 integrated-binaries: test-packages ## download or build the binaries for the integration tests
-	@$(LAB) binaries --only etcd kubernetes flannel cni_plugins containerd coredns $(LOG_SHIPPER) --etcd $(TESTED_ETCD)
+	@$(LAB) binaries --only etcd kubernetes flannel cni_plugins containerd coredns porcupine $(LOG_SHIPPER) --etcd $(TESTED_ETCD)
 	python -m lab.helm >/dev/null
 
 .PHONY: integration

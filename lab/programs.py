@@ -255,6 +255,15 @@ def _kwok(version: str) -> Recipe:
     )
 
 
+def _porcupine(version: str) -> Recipe:
+    return Recipe(
+        package="porcupine",
+        version=version,
+        tools={"check-history": f"{OWN_MODULE}/porcupine"},
+        modules={"github.com/anishathalye/porcupine": f"v{version}"},
+    )
+
+
 def _kube_network_policies(version: str) -> Recipe:
     module = "sigs.k8s.io/kube-network-policies"
     tools = {"netpol": f"{module}/cmd/kube-network-policies/standard"}
@@ -349,6 +358,7 @@ _RECIPES: Mapping[str, Callable[[str], Recipe]] = {
     "csi_attacher": _csi_attacher,
     "csi_mock_driver": _csi_mock_driver,
     "kwok": _kwok,
+    "porcupine": _porcupine,
     "velero": _velero,
     "kube_network_policies": _kube_network_policies,
     "local_path_provisioner": _local_path_provisioner,

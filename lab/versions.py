@@ -51,6 +51,7 @@ DEFAULT: Mapping[str, str] = {
     "csi_attacher": "4.13.1",
     "csi_mock_driver": "0.3.0",  # the version that it reports
     "kwok": "0.8.0",
+    "porcupine": "1.3.1",
     "velero": "1.18.3",
 }
 # The plugin for S3, which is a part of the package velero.
@@ -58,7 +59,7 @@ VELERO_PLUGIN = "1.14.3"
 
 PACKAGES = (*DEFAULT, *PER_MINOR_VERSION)
 # The lab has to build them, but its cluster does not need them. Official releases of metrics-server have no program.
-ONLY_FOR_TESTS = ("agnhost", "cloud_controller", "metrics_server", "otelcol_contrib")
+ONLY_FOR_TESTS = ("agnhost", "cloud_controller", "metrics_server", "otelcol_contrib", "porcupine")
 # The images and definitions of the add-ons for volumes, addresses and ingress.
 ADDONS = tuple(_component_table.get_addon_packages())
 # The scenarios and long tests that need them build them.

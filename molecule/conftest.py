@@ -19,6 +19,7 @@ from testinfra.host import Host
 from lab import paths, platform, versions
 from tests.cluster.api import Api, connect
 from tests.cluster.etcd import EVENTS_CLIENT, OPERATOR, all_voters, member_roles, operator_context
+from tests.cluster.history_probe import HistoryProbe
 from tests.cluster.hosts import run_command
 from tests.cluster.move import MovingCluster
 from tests.cluster.playbook import inventory_source
@@ -300,6 +301,21 @@ def moving_cluster(
     cluster = MovingCluster(inventory, addresses, group_hosts, workload)
     yield cluster
     cluster.revert_inventory()
+
+
+@pytest.fixture(scope="module")
+def history(
+    request: pytest.FixtureRequest,
+    api: Api,
+    addresses: Mapping[str, str],
+    group_hosts: Callable[[str], list[str]],
+    report: Callable[[str], None],
+) -> Iterator[HistoryProbe]:
+    """A probe for the consistency of all API servers. The test starts it."""
+    servers = {name: api.at_server(f"https://{addresses[name]}:6443", timeout=10) for name in group_hosts("masters")}
+    probe = HistoryProbe(servers, report=lambda line: report(f"{request.path.name}: {line}"))
+    yield probe
+    probe.stop()
 
 
 @pytest.fixture(scope="session")

@@ -8,7 +8,7 @@ import json
 import ssl
 import tempfile
 import urllib.parse
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -88,6 +88,25 @@ class Api:
         response = self.request(path, query=query)
         assert response.status == 200, f"GET {path}: {response.status} {response.text[:500]}"
         return response.data
+
+    def watch(self, path: str, *, query: Mapping[str, str]) -> Iterator[Any]:
+        """Yield the events of a watch until the server ends it. A refusal is an event of the type ERROR. Raises OSError if it breaks."""
+        target = f"{path}?{urllib.parse.urlencode({**query, 'watch': '1'})}"
+        connection = self.connection()
+        try:
+            connection.request("GET", target)
+            with connection.getresponse() as response:
+                if response.status != 200:
+                    yield {"type": "ERROR", "object": {"code": response.status}}
+                    return
+                for line in response:
+                    # A server that is killed may send only a part of the last event.
+                    if line.endswith(b"\n"):
+                        yield json.loads(line)
+        except http.client.HTTPException as error:
+            raise ConnectionError(f"GET {target}: {error!r}") from error
+        finally:
+            connection.close()
 
 
 def load_kubeconfig(kubeconfig: Path) -> Mapping[str, Any]:

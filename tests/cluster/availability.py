@@ -111,7 +111,7 @@ def assert_available(
     assert not result.lost, result.lost
     assert host_killed or all(map(is_leader_change, result.retried)), result.retried
     # It depends on the machine, so it is only reported.
-    print(f"longest gap between two writes: {result.longest_gap:.2f} s until {result.longest_gap_end}")
+    print(f"longest gap between two writes: {result.gap}")
     samples = {**api_servers.samples, **members.samples}
     assert all(samples.values()), samples
     assert len(api_servers.most_unavailable) <= 1, api_servers.outages

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import datetime
 import functools
 import multiprocessing
+import os
 import threading
 import time
 from collections.abc import Callable
@@ -45,6 +47,38 @@ def is_broken_connection(problem: str) -> bool:
     return any(words in problem for words in BROKEN_CONNECTION_ERRORS)
 
 
+def format_time(timestamp: float) -> str:
+    return datetime.datetime.fromtimestamp(timestamp).time().isoformat("milliseconds")
+
+
+@dataclass(frozen=True)
+class Gap:
+    """The time between two acknowledged writes.
+
+    Attributes:
+        end: in seconds since the epoch, as in a journal.
+        reads: the number of reads that succeeded meanwhile. If they went on, only writes had to wait.
+        retries: the number of requests that failed meanwhile, and were sent again.
+        load: the load average for each processor at the end. Above 1, processes wait for one.
+    """
+
+    seconds: float = 0.0
+    end: float = 0.0
+    reads: int = 0
+    retries: int = 0
+    load: float = 0.0
+
+    @property
+    def start(self) -> float:
+        return self.end - self.seconds
+
+    def __str__(self) -> str:
+        return (
+            f"{self.seconds:.2f} s from {format_time(self.start)} to {format_time(self.end)}, "
+            f"with {self.reads} reads, {self.retries} retries and a load of {self.load:.1f} for each processor"
+        )
+
+
 @dataclass
 class ProbeResult:
     """The outcome of the requests.
@@ -55,8 +89,7 @@ class ProbeResult:
         failed: the last and the first error of each request that failed despite all retries.
         retried: errors of first attempts.
         lost: acknowledged writes that are missing at the end. Set by `find_lost_writes`.
-        longest_gap: the longest time between two acknowledged writes, in seconds.
-        longest_gap_end: the time at which this gap ended.
+        gap: the longest one between two acknowledged writes.
     """
 
     reads: int = 0
@@ -64,8 +97,11 @@ class ProbeResult:
     failed: list[str] = field(default_factory=list)
     retried: list[str] = field(default_factory=list)
     lost: list[str] = field(default_factory=list)
-    longest_gap: float = 0.0
-    longest_gap_end: str = ""
+    gap: Gap = Gap()
+
+    @property
+    def longest_gap(self) -> float:
+        return self.gap.seconds
 
 
 class Probe(BackgroundThreads):
@@ -107,6 +143,8 @@ class Probe(BackgroundThreads):
             threading.Thread(target=self._repeat, args=(self._write, 1 / writes), daemon=True),
         ]
         self._last_write = 0.0
+        self._reads_at_last_write = 0
+        self._retries_at_last_write = 0
         self._read_connection = api.connection()
         self._read_connection_ends = 0.0
         self.result = ProbeResult()
@@ -162,9 +200,16 @@ class Probe(BackgroundThreads):
     def _update_gap(self) -> None:
         now = time.monotonic()
         if self._last_write and now - self._last_write > self.result.longest_gap:
-            self.result.longest_gap = now - self._last_write
-            self.result.longest_gap_end = time.strftime("%H:%M:%S")
+            self.result.gap = Gap(
+                seconds=now - self._last_write,
+                end=time.time(),
+                reads=self.result.reads - self._reads_at_last_write,
+                retries=len(self.result.retried) - self._retries_at_last_write,
+                load=os.getloadavg()[0] / (os.cpu_count() or 1),
+            )
         self._last_write = now
+        self._reads_at_last_write = self.result.reads
+        self._retries_at_last_write = len(self.result.retried)
 
     def _request(self, method: str, path: str, *, accepted: set[int], **options: Any) -> str:
         started = time.monotonic()

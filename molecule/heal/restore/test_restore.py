@@ -13,6 +13,7 @@ from testinfra.host import Host
 
 from tests.cluster.api import Api
 from tests.cluster.etcd import all_voters, cluster_id, member_roles
+from tests.cluster.history_probe import HistoryProbe
 from tests.cluster.hosts import run_command, run_parallel, service_properties, start_times
 from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
@@ -30,11 +31,12 @@ def read_start_times(hosts: Mapping[str, Host]) -> list[str]:
 
 
 @pytest.fixture(scope="module")
-def snapshot(inventory: Path, api: Api) -> Path:
+def snapshot(inventory: Path, api: Api, history: HistoryProbe) -> Path:
     """A snapshot that contains the ConfigMap `before`."""
     for name in ("before", "after"):
         api.request(f"{CONFIG_MAPS}/{name}", method="DELETE")
     create_config_map(api, "before")
+    history.start()
     assert_ok(run_playbook("backup", inventory=inventory))
     return sorted((inventory / "snapshots").glob("*.db"))[-1]
 
@@ -156,19 +158,21 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
     api: Api,
     hosts: Mapping[str, Host],
     etcdctl: Callable[..., str],
+    history: HistoryProbe,
 ) -> None:
     before = {name: start_times(hosts[name]) for name in ("e1", "m1")}
 
     def list_restarted(name: str) -> list[str]:
         return sorted(unit for unit, time in start_times(hosts[name]).items() if time != before[name].get(unit))
 
-    assert_ok(
-        run_playbook(
-            "restore",
-            f"--extra-vars=restore_snapshot=snapshots/{snapshot.name} restore_confirmed=kubernetes",
-            inventory=inventory,
+    with history.expect_restore():
+        assert_ok(
+            run_playbook(
+                "restore",
+                f"--extra-vars=restore_snapshot=snapshots/{snapshot.name} restore_confirmed=kubernetes",
+                inventory=inventory,
+            )
         )
-    )
     # Only components that cache cluster data were restarted.
     assert list_restarted("e1") == ["etcd"]
     assert list_restarted("m1") == [
@@ -184,6 +188,10 @@ def test_restore_recovers_a_cluster_with_two_empty_hosts(
     assert api.request(f"{CONFIG_MAPS}/before").status == 200
     assert api.request(f"{CONFIG_MAPS}/after").status == 404
     assert_watch_expired(api, revision_after_snapshot)
+
+
+def test_restore_begins_a_new_history(history: HistoryProbe) -> None:
+    assert history.finish() == []
 
 
 def test_old_data_is_backed_up_and_the_snapshot_is_deleted(hosts: Mapping[str, Host]) -> None:

@@ -22,6 +22,7 @@ from tests.cluster import control_node
 from tests.cluster.api import Api
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import all_voters, client_urls, cluster_id, configured_endpoints, liveness_checks, member_roles
+from tests.cluster.history_probe import HistoryProbe
 from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import run_command, run_parallel
 from tests.cluster.inventory import inventory_with_groups, link_inventory
@@ -83,10 +84,11 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
     etcd_client: ssl.SSLContext,
     etcdctl: Callable[..., str],
     tmp_path: Path,
+    history: HistoryProbe,
 ) -> None:
     old_cluster_id = cluster_id(etcdctl, "e1")
     liveness = liveness_checks(addresses, ["e1", "e2", "e3"], client=etcd_client)
-    with assert_available(api, addresses, through="m2", servers=["m1", "m2"], etcd=liveness):
+    with assert_available(api, addresses, through="m2", servers=["m1", "m2"], etcd=liveness), history:
         wait_until("the decision to replace e2", lambda: watcher_decision(inventory) == "heal", within=60)
         kill_playbook_at("heal", WATCHER_MODE, inventory=inventory, task="Start the learner", line=r"changed: \[e4\]")
         assert "e2" not in member_roles(etcdctl, "e1")

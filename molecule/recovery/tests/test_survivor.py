@@ -45,8 +45,9 @@ def reduced(inventory, survivor, tmp_path_factory):
     return inventory_with_groups(inventory, tmp_path_factory.mktemp("reduced") / "inventory", groups)
 
 
-def test_status_names_the_recovery_after_the_power_cut(inventory, lost, probe):
+def test_status_names_the_recovery_after_the_power_cut(inventory, lost, probe, history):
     assert_ok(run_playbook("backup", inventory=inventory))
+    history.start()
     with probe:
         wait_until("writes after the backup", lambda: len(probe.result.acknowledged_writes) >= 200, within=120)
         run_parallel(lambda name: run_lab_command("kill", name), lost)
@@ -79,10 +80,11 @@ def test_backup_saves_the_data_of_the_survivor(inventory, probe):
     assert probe.result.acknowledged_writes[100].encode() in max(inventory.glob("snapshots/*.db")).read_bytes()
 
 
-def test_killed_recovery_is_repeated_and_loses_no_write(reduced, survivor, probe, hosts, etcdctl, report):
+def test_killed_recovery_is_repeated_and_loses_no_write(reduced, survivor, probe, hosts, etcdctl, report, history):
     command = ("restore", *FROM_MEMBERS, *CONFIRMED)
     kill_playbook_at(*command, inventory=reduced, task="Restore the data from the snapshot", line="changed")
-    assert_ok(run_playbook(*command, inventory=reduced))
+    with history.expect_restore():
+        assert_ok(run_playbook(*command, inventory=reduced))
     probe.find_lost_writes()
     report(f"{len(probe.result.lost)} of {len(probe.result.acknowledged_writes)} acknowledged writes were lost")
     assert probe.result.lost == []
@@ -102,6 +104,11 @@ def test_lost_masters_return_together_and_serve_no_old_data(api, addresses, host
             assert run_command(hosts[name], "systemctl show --value --property=MainPID etcd").strip() == "0"
     assert max(map(len, holders.seen)) == 1
     assert api.request(f"{CONFIG_MAPS}/after-the-recovery", method="DELETE").status == 200
+
+
+def test_clients_of_all_masters_see_one_new_history(history):
+    """It ends here, because the next test lets the old quorum serve its data."""
+    assert history.finish() == []
 
 
 def test_lost_masters_that_have_started_unseen_are_fenced_later(hosts, addresses, survivor, lost):

@@ -21,6 +21,8 @@ from tests.cluster import applications
 from tests.cluster.api import Api
 from tests.cluster.availability import UPGRADE_LOAD, readiness_checks, run_probes
 from tests.cluster.etcd import endpoint_status, find_leader, liveness_checks
+from tests.cluster.gap import explain_gap
+from tests.cluster.history_probe import HistoryProbe
 from tests.cluster.hooks import hook_calls, write_hooks
 from tests.cluster.hosts import (
     changed_items,
@@ -143,6 +145,7 @@ class Measurements:
     restarted_by_systemd: Mapping[str, set[str]]
     leader: str
     lease_changes: Mapping[str, int]
+    history_violations: list[str]
 
 
 def service_start_times(hosts: Mapping[str, Host]) -> dict[str, dict[str, float]]:
@@ -170,6 +173,7 @@ def measured(
     node_names: list[str],
     group_hosts: Callable[[str], list[str]],
     monitors: dict[str, AvailabilityMonitor],
+    history: HistoryProbe,
     versions: Versions,
     planned_steps: list[dict[str, Any]],
     etcdctl: Callable[..., str],
@@ -194,13 +198,16 @@ def measured(
         )
         for monitor in (*monitors.values(), application_monitor):
             stack.enter_context(monitor)
+        history.start()
         hooks = write_hooks(tmp_path_factory.mktemp("hooks"))
         run = run_playbook("upgrade", f"--extra-vars=cluster_version={KUBERNETES}", hooks, inventory=inventory)
     for name, probe in probes.items():
         report(
             f"{name}: {probe.result.reads} reads, {len(probe.result.acknowledged_writes)} writes, {len(probe.result.retried)} repeated, "
-            f"longest gap between two writes {probe.result.longest_gap:.2f} s (until {probe.result.longest_gap_end})"
+            f"longest gap between two writes {probe.result.gap}"
         )
+    longest_gap = max((probe.result.gap for probe in probes.values()), key=lambda gap: gap.seconds)
+    report("\n  ".join([f"the journals in the gap of {longest_gap.seconds:.2f} s:", *explain_gap(longest_gap, hosts)]))
     for name, monitor in monitors.items():
         report(
             f"{name}: unavailable at the same time: {monitor.most_unavailable}; "
@@ -225,6 +232,7 @@ def measured(
         restarted_by_systemd=services_restarted_by_systemd(hosts),
         leader=old_leader,
         lease_changes=lease_changes,
+        history_violations=history.finish(),
     )
 
 
@@ -264,6 +272,10 @@ def test_no_request_fails_and_no_write_is_lost(measured: Measurements) -> None:
         name: probe.result.retried for name, probe in measured.probes.items() if len(probe.result.retried) > 1
     } == {}
     assert {name: probe.result.lost for name, probe in measured.probes.items() if probe.result.lost} == {}
+
+
+def test_clients_see_one_consistent_history(measured: Measurements) -> None:
+    assert measured.history_violations == []
 
 
 def test_at_most_one_server_is_unavailable_at_a_time(measured: Measurements) -> None:

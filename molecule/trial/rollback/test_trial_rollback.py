@@ -38,13 +38,13 @@ def create_objects(api):
     return created
 
 
-def test_killed_rollback_is_repeated_and_loses_nothing(cluster, api, inventory):
+def test_killed_rollback_is_repeated_and_loses_nothing(cluster, api, inventory, history):
     def list_servers():
         return {cluster.ask_version(name)["gitVersion"].removeprefix("v") for name in MASTERS}
 
     assert cluster.read_versions() == IN_TRIAL
     created = create_objects(api)
-    with cluster.assert_only_control_plane_restarts():
+    with cluster.assert_only_control_plane_restarts(), history:
         option = "--extra-vars=upgrade_trial=rollback"
         kill_playbook_when("upgrade", option, inventory=inventory, condition=lambda: list_servers() == {OLD, NEW})
         assert_ok(cluster.play("upgrade", option))

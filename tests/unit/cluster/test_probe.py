@@ -76,10 +76,12 @@ def test_results_are_available_during_and_after_the_probe(*, loses_first_object:
 
 
 def test_longest_gap_between_writes_is_measured() -> None:
-    began = time.monotonic()
+    began = time.time()
     with probe(FakeServer(third_write_seconds=0.5)) as running_probe:
         wait(running_probe, writes=5)
-    assert 0.5 <= running_probe.result.longest_gap <= time.monotonic() - began
+    gap = running_probe.result.gap
+    assert gap.seconds >= 0.5
+    assert began <= gap.start < gap.end <= time.time()
 
 
 def test_failed_requests_are_reported() -> None:

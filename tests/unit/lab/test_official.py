@@ -214,5 +214,6 @@ def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatc
         "csi_attacher",
         "csi_mock_driver",
         "kwok",
+        "porcupine",
         "velero",
     }
