@@ -312,7 +312,8 @@ def history(
     report: Callable[[str], None],
 ) -> Iterator[HistoryProbe]:
     """A probe for the consistency of all API servers. The test starts it."""
-    servers = {name: api.at_server(f"https://{addresses[name]}:6443", timeout=10) for name in group_hosts("masters")}
+    masters = group_hosts("masters")
+    servers = {name: api.at_server(f"https://{addresses[name]}:{api.port}", timeout=10) for name in masters}
     probe = HistoryProbe(servers, report=lambda line: report(f"{request.path.name}: {line}"))
     yield probe
     probe.stop()

@@ -14,11 +14,13 @@ from .probe import Gap, format_time
 UNITS = ("etcd", "etcd-load-balancer", "kube-apiserver")
 # The cause of a gap comes before the first write that it delays.
 SECONDS_BEFORE = 1
+EXCERPT_LENGTH = 70
 CAUSES = {
-    "a unit stops or starts": r"^(Stopping|Stopped|Starting|Started) ",
+    "a unit stops": r"^Stopping ",
+    "a unit starts": r"^Starting ",
     "etcd begins to serve": r"serving client traffic",
-    "etcd transfers its leadership": r"leadership transfer|transfer leadership",
-    "etcd elects a leader": r"is starting a new election|elected leader|lost leader",
+    "etcd transfers its leadership": r"leadership transfer starting",
+    "etcd elects a leader": r"starting a new election|lost leader",
     "etcd waits for its disk": r"slow fdatasync",
     "etcd is overloaded": r"leader failed to send out heartbeat|took too long",
     "the load balancer loses a member": r"Server etcd-\S+ is DOWN",
@@ -37,8 +39,11 @@ def explain_gap(gap: Gap, hosts: Mapping[str, Host]) -> list[str]:
 
 
 def find_causes(host: str, journal: Iterable[str]) -> Iterator[str]:
+    """For each cause, yield its first time, the number of its lines, and an excerpt of the first."""
     entries = [json.loads(line) for line in journal]
     for cause, pattern in CAUSES.items():
-        if found := [entry for entry in entries if re.search(pattern, str(entry["MESSAGE"]))]:
-            first = format_time(int(found[0]["__REALTIME_TIMESTAMP"]) / 1e6)
-            yield f"{first} {host}: {cause} ({len(found)} lines): {str(found[0]['MESSAGE'])[:200]}"
+        found = [(entry, match) for entry in entries if (match := re.search(f"({pattern}).*", str(entry["MESSAGE"])))]
+        if found:
+            entry, match = found[0]
+            time = format_time(int(entry["__REALTIME_TIMESTAMP"]) / 1e6)
+            yield f"{time} {host}: {cause} (lines: {len(found)}): {match[0][:EXCERPT_LENGTH]}"
