@@ -221,6 +221,10 @@ topology:
       description: Whether C(cluster_cloud_provider) is V(external).
       returned: success
       type: bool
+    sandbox:
+      description: The lines that C(cluster_unit_sandbox) adds to units, for their templates.
+      returned: success
+      type: dict
     scale:
       description: The C(size) that the settings are chosen for, the same C(without_pools), and the C(pod_network) that the cluster has by default.
       returned: success

@@ -162,8 +162,17 @@ class Scale(TypedDict):
     policies: bool
     pool_checks: bool
     node_protection: bool
+    strict_sandbox: bool
     dns_port: int
     label: str
+
+
+class Sandbox(TypedDict):
+    """What cluster_unit_sandbox adds to the section [Service] of units."""
+
+    is_strict: bool
+    lines: list[str]  # for the units that have the basic sandbox
+    network_lines: list[str]  # for kube-proxy and flanneld, which configure the network as root
 
 
 class Remote(TypedDict, total=False):
@@ -232,6 +241,7 @@ class Topology(TypedDict):
     dns_port: int  # of the pods of CoreDNS
     flannel_store: str  # the same as network.store
     cipher_suites: list[str]  # of all servers, for TLS 1.2
+    sandbox: Sandbox
     has_cloud_provider: bool
     fixed_settings: dict[str, str]  # they cannot change in an existing cluster, and nodes keep a copy
     scale: Scale

@@ -19,7 +19,7 @@ COMMON = """
 # Each other variable belongs to the subject with the longest pattern that matches it, unless it belongs to the end of the page.
 SUBJECTS = {
     "Cluster and inventory": "cluster_allow_even_etcd cluster_foreign_* cluster_size cluster_state_directory",
-    "Hosts": "node_*",
+    "Hosts": "node_* cluster_unit_sandbox",
     "Versions and downloads": "cluster_versions cluster_accept_unsupported cluster_binaries_directory artifacts_* bundle_* pin_*",
     "Container runtime": "container_runtime_*",
     "Pod network and DNS": "cluster_*network* cluster_domain cluster_kube_proxy flannel_* addons_network_* addons_coredns* "

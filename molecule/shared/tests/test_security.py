@@ -247,6 +247,19 @@ def test_units_are_sandboxed(
     assert found == dict.fromkeys(names, expected)
 
 
+@pytest.mark.parametrize(
+    ("unit", "limit"),
+    [*((unit, 2.0) for unit in (*CONTROL_PLANE, "api-load-balancer")), ("flanneld", 5.0), ("kube-proxy", 5.0)],
+)
+def test_systemd_finds_little_exposure(
+    hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]], node_names: list[str], unit: str, limit: float
+) -> None:
+    """With a threshold, the command fails if the exposure is higher."""
+    names = group_hosts("etcd") if unit == "etcd" else node_names if unit in NODE_SERVICES else group_hosts("masters")
+    command = f"systemd-analyze security --threshold={limit * 10:.0f} {unit}.service"
+    run_parallel(lambda name: run_command(hosts[name], command), names)
+
+
 @pytest.mark.parametrize("unit", [*CONTROL_PLANE, *NODE_SERVICES])
 def test_units_never_give_up_and_come_before_pods(
     hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]], node_names: list[str], unit: str

@@ -16,7 +16,7 @@ It is not an input of its component, because systemd applies it without a restar
 # LimitNOFILE, LimitNPROC       Go and haproxy raise their limit of files to systemd's 524288. Containers would inherit larger limits.
 # LimitCORE, GOTRACEBACK=crash  A core dump has keys and Secrets, and a crash loop would fill the disk with them.
 # A longer RestartSec           It delays each recovery, and the rollback of a run. RestartSteps needs systemd 254.
-# ExecStartPre=modprobe         systemd-modules-load does that.
+# ExecStartPre=modprobe         systemd-modules-load does that. Only kube-proxy has it, for IPVS in its sandbox.
 # MemoryMin                     A hard minimum also pins page cache, so pods would be killed for it. MemoryLow gives way first.
 
 from __future__ import annotations

@@ -42,6 +42,7 @@ NEW_CLUSTER_DEFAULTS = {
     "policies": "the kernels can enforce NetworkPolicies",
     "node_protection": "nodes reserve resources and shut down gracefully by default",
     "pool_checks": "machines of pools join only if they pass the checks of hosts",
+    "strict_sandbox": "units get the strict sandbox by default",
 }
 """Defaults that only new clusters get."""
 
@@ -69,6 +70,8 @@ class ScaleRecord:
             theirs only warn.
         node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of older clusters
             may not fit then.
+        strict_sandbox: whether units get the strict sandbox by default. It would restart all components of older
+            clusters, and could block the commands in their drop-ins.
         dns_port: the port of CoreDNS that the cluster was built with. Its NetworkPolicies may name it.
         label: what tells a cluster with the default cluster_name from others. It is empty for older clusters, because
             scripts and queries may use the names that these have.
@@ -86,6 +89,7 @@ class ScaleRecord:
     policies: bool = False
     pool_checks: bool = False
     node_protection: bool = False
+    strict_sandbox: bool = False
     dns_port: int = FORMER_DNS_PORT
     label: str = ""
 

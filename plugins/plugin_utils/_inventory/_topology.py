@@ -47,6 +47,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _partial_answers,
     _pool_checks,
     _ports,
+    _sandbox,
     _scale,
     _size_table,
     _version_checks,
@@ -177,6 +178,7 @@ def build_topology(
             **_network.collect_fixed_settings(inventory, network),
             "etcd-prefix in masters_api_server_flags": _get_etcd_prefix(inventory),
         },
+        sandbox=_sandbox.build_sandbox(inventory),
         has_cloud_provider=inventory.get_setting("cluster_cloud_provider") == "external",
         hooks={name: path for name, path in inventory.get_setting("cluster_hooks").items() if path},
         pipeline={

@@ -15,6 +15,7 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _sandbox
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flag_checks import ADMISSION_PLUGINS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import MachineSettings
 
@@ -220,6 +221,16 @@ def build_notes(machines: Mapping[str, MachineSettings]) -> Iterator[dict[str, s
         if names:
             what = f"hardening is not checked on {show_hosts(names)}, because {variable} cannot be computed"
             yield _build_note(what, variable)
+
+
+def build_sandbox_notes(*, is_strict: bool) -> Iterator[dict[str, str]]:
+    """Yield a note for the basic sandbox. Older clusters have it without a setting, so it is no rule."""
+    if not is_strict:
+        what = (
+            "hardening is off: kube-proxy and flanneld have all rights of root, and other units only the basic sandbox. "
+            f"Set {_sandbox.SETTING}: strict; see docs/security.md#the-sandbox-of-units"
+        )
+        yield _build_note(what, _sandbox.SETTING)
 
 
 def _check_rule(rule: HardeningRule, machines: Mapping[str, MachineSettings]) -> Iterator[dict[str, str]]:

@@ -55,6 +55,10 @@ cluster_events_store: auto
 # With auto it is local, except in older clusters and without cluster_api_balanced. Your own flag etcd-servers takes precedence.
 cluster_etcd_preference: auto
 
+# How far systemd restricts etcd, the control plane, the load balancers, kube-proxy and flanneld. See docs/security.md#the-sandbox-of-units.
+# With auto it is strict, and basic in older clusters.
+cluster_unit_sandbox: auto
+
 # Directory on the control node for all that runs write: CAs, records, kubeconfig and snapshots. Empty for the inventory directory.
 cluster_state_directory: ""
 

@@ -283,6 +283,14 @@ argument_specs:
         type: str
         choices: [auto, local, none]
         default: auto
+      cluster_unit_sandbox:
+        description:
+          - How far systemd restricts etcd, the control plane, the load balancers, kube-proxy and flanneld. See docs/security.md#the-sandbox-of-units.
+          - With auto it is strict in a new cluster. An update of the collection does not change what auto means.
+            See docs/update.md#defaults-that-only-new-clusters-get.
+        type: str
+        choices: [auto, basic, strict]
+        default: auto
       cluster_api_virtual_address:
         description:
           - A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready.

@@ -12,15 +12,17 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _former_units
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
 
 ROOT = Path(__file__).resolve().parents[3]
 
 
-def settings(by_default, *, cni_plugins="1.9.1", **variables):
+def settings(by_default, *, cni_plugins="1.9.1", sandbox=(), **variables):
     topology = {
         "api": {"local": "https://127.0.0.1:6444"},
         "binaries": {"flannel": "/opt/quorate/flannel/1"},
         "etcd_urls": {"m1": "https://192.0.2.11:2379"},
+        "sandbox": {"network_lines": sandbox},
         "hosts": {"w1": {"name": "w1", "address": "192.0.2.21", "address_ipv6": ""}},
         "network": {"pods": ["10.244.0.0/16"], "plugin_mode": by_default},
         "networks": {"pods": "10.244.0.0/16"},
@@ -54,16 +56,25 @@ CASES = {
 }
 
 
-@pytest.fixture(scope="module")
-def flanneld():
+def render(cases):
     command = [sys.executable, str(Path(__file__).with_name("render_components.py")), "flannel"]
-    given, environment = (
-        json.dumps([case for case, _expected in CASES.values()]),
-        {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")},
-    )
+    given = json.dumps(list(cases.values()))
+    environment = {**os.environ, "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg")}
     done = subprocess.run(command, input=given, capture_output=True, text=True, check=False, cwd=ROOT, env=environment)
     assert done.returncode == 0, done.stderr
-    return {name: component for name, [component] in zip(CASES, json.loads(done.stdout))}
+    return {name: component for name, [component] in zip(cases, json.loads(done.stdout))}
+
+
+@pytest.fixture(scope="module")
+def flanneld():
+    return render({name: case for name, (case, _expected) in CASES.items()})
+
+
+def test_backends_with_other_needs_get_no_sandbox():
+    line = "ProtectSystem=strict"
+    cases = {name: settings("nftables", sandbox=[line], flannel_backend={"Type": name}) for name in _flannel.BACKENDS}
+    sandboxed = [name for name, component in render(cases).items() if line in component["unit"]]
+    assert sandboxed == ["host-gw", "vxlan", "wireguard"]
 
 
 @pytest.mark.parametrize("case", CASES)

@@ -21,6 +21,7 @@ TOPOLOGY: dict[str, Any] = {
     "api": {"balanced": True, "virtual_address": ""},
     "network": NETWORK,
     "scale": {"node_protection": True},
+    "sandbox": {"is_strict": True},
     "control_plane": {"directory": "/opt/quorate/kubernetes/1.37.1", "flags": {}},
     **{name: {} for name in ("versions", "recorded_versions", "upgrade_versions")},
     "packages": [],

@@ -136,6 +136,7 @@ def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilitie
     )
     assert later["merged_eviction"] is is_new
     assert later["pool_checks"] is is_new
+    assert later["strict_sandbox"] is is_new
 
 
 @pytest.mark.parametrize(

@@ -53,6 +53,7 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
         "versions": VERSIONS,
         "recorded_versions": VERSIONS,
         "scale": {"node_protection": True},
+        "sandbox": {"is_strict": True},
         "upgrade_versions": VERSIONS,
         "packages": [],  # so that the notes do not follow the defaults
         "hosts": hosts,

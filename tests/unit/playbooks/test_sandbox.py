@@ -1,0 +1,49 @@
+"""A cluster from before the strict sandbox gets it only on request. The scenarios show its effect."""
+
+import json
+
+import pytest
+
+from tests.bench.played.cluster import Cluster
+
+pytestmark = pytest.mark.long
+
+SETTING = "cluster_unit_sandbox"
+
+
+def list_advised_settings(cluster):
+    cluster.playbook("status").ok()
+    report = json.loads((cluster.inventory / "status/status.json").read_text())
+    return [note.get("setting") for note in report["notes"]]
+
+
+def find_sandboxed_units(run):
+    sent = [(host, given["components"]) for host, module, given in run.calls if module == "components"]
+    units = {(host, entry["name"]): entry.get("unit") or "" for host, entries in sent for entry in entries}
+    return {place: unit for place, unit in units.items() if "SystemCallFilter=" in unit}
+
+
+def test_older_cluster_gets_a_note_and_then_the_sandbox(tmp_path):
+    cluster = Cluster(tmp_path, masters=1)
+    [worker] = cluster.add_workers(1)
+    cluster.groups["workers"][worker]["workers_kube_proxy_config"] = {"mode": "ipvs"}
+    cluster.variables[SETTING] = "basic"
+    assert find_sandboxed_units(cluster.playbook("site").ok()) == {}
+
+    record = cluster.inventory / "pki/scale.json"
+    scale = json.loads(record.read_text())
+    del scale["strict_sandbox"], cluster.variables[SETTING]
+    record.write_text(json.dumps(scale))
+    assert find_sandboxed_units(cluster.playbook("site").ok()) == {}
+    assert SETTING in list_advised_settings(cluster)
+
+    cluster.variables[SETTING] = "strict"
+    run = cluster.playbook("site").ok()
+    units = find_sandboxed_units(run)
+    of_nodes = {"api-load-balancer", "flanneld", "kube-proxy"}
+    of_masters = {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}
+    assert {name for host, name in units if host == worker} == of_nodes
+    assert {name for host, name in units if host == "m1"} == of_nodes | of_masters
+    assert [place for place, unit in units.items() if "modprobe ip_vs" in unit] == [(worker, "kube-proxy")]
+    assert [given for _host, module, given in run.calls if module == "node" and given.get("state") == "drained"] == []
+    assert SETTING not in list_advised_settings(cluster)
