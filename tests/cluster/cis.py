@@ -2,6 +2,7 @@
 
 Each check compares values on a host with the requirement of the benchmark. Where the collection deviates, the check expects the value of
 the deviation instead. So a check also fails when its deviation is no longer needed.
+The deviations are the checks that kube-bench fails. molecule/single/tests/test_kube_bench.py compares the two.
 """
 
 from __future__ import annotations
@@ -40,9 +41,9 @@ class Host:
     def flag(self, program: str, name: str) -> Value:
         return self.flags[program].get(name)
 
-    def setting(self, program: str, path: str, *, file: str = "config") -> Any:
-        """A setting in the configuration file that a flag names."""
-        value = yaml.safe_load(self.texts[self.flags[program][file]])
+    def setting(self, program: str, path: str) -> Any:
+        """A setting in the configuration file of a program."""
+        value = yaml.safe_load(self.texts[self.flags[program]["config"]])
         for key in path.split("."):
             value = value.get(key) if isinstance(value, Mapping) else None
         return value
@@ -117,14 +118,6 @@ def kubelet_setting(flag: str, path: str) -> ReadValues:
     return lambda host: [host.flag("kubelet", flag)] if host.flag("kubelet", flag) else settings("kubelet", path)(host)
 
 
-def authorizers(host: Host) -> Sequence[Value]:
-    """The authorization modes of the API server, from its flag or its file. Without either it allows everything."""
-    if host.flag("kube-apiserver", "authorization-config"):
-        listed = host.setting("kube-apiserver", "authorizers", file="authorization-config")
-        return [",".join(authorizer["type"] for authorizer in listed)]
-    return [host.flag("kube-apiserver", "authorization-mode") or "AlwaysAllow"]
-
-
 def scheduler_profiling(host: Host) -> Sequence[Value]:
     """Both the flag, which the benchmark reads, and the configuration file, which the scheduler uses."""
     return [*flags("kube-scheduler", "profiling")(host), *settings("kube-scheduler", "enableProfiling")(host)]
@@ -179,6 +172,10 @@ def is_mode_within(mode: int) -> Requirement:
     return lambda value: value is not None and int(value, 8) & ~mode == 0
 
 
+def is_restricting_mode(value: Value) -> bool:
+    return is_set(value) and does_not_contain("AlwaysAllow")(value)
+
+
 def is_on_loopback(value: Value) -> bool:
     return value is not None and value.partition(":")[0] == "127.0.0.1"
 
@@ -204,11 +201,17 @@ def mode_and_owner(
     )
 
 
-NO_ADMIN_KUBECONFIG = Deviation(None, "No host has one. The administrator's kubeconfig is on the control node only.")
+NO_ADMIN_KUBECONFIG = Deviation(None, "no host has one")
 
 
 def owned_by_user(name: str) -> Deviation:
-    return Deviation(f"{name}:{name}", f"`{name}` owns it, because the program runs as this user and not as root.")
+    return Deviation(f"{name}:{name}", f"`{name}` owns it")
+
+
+def authorization_mode(number: str, title: str, requirement: Requirement) -> Check:
+    """A check of the flag, as in the benchmark. molecule/shared/tests/test_cis.py checks the file that replaces it."""
+    deviation = Deviation(None, "a file replaces the flag")
+    return Check(number, "masters", f"API server: {title}", flags(API, "authorization-mode"), requirement, deviation)
 
 
 API, CONTROLLERS, SCHEDULER = "kube-apiserver", "kube-controller-manager", "kube-scheduler"
@@ -276,13 +279,9 @@ CHECKS: tuple[Check, ...] = (
         flags(API, "kubelet-certificate-authority"),
         is_set,
     ),
-    Check(
-        "1.2.6", "masters", "API server: does not authorize everything", authorizers, does_not_contain("AlwaysAllow")
-    ),
-    Check(
-        "1.2.7", "masters", "API server: authorizes kubelets for their own node (Node)", authorizers, contains("Node")
-    ),
-    Check("1.2.8", "masters", "API server: authorizes by roles (RBAC)", authorizers, contains("RBAC")),
+    authorization_mode("1.2.6", "does not authorize everything", is_restricting_mode),
+    authorization_mode("1.2.7", "authorizes kubelets for their own node (Node)", contains("Node")),
+    authorization_mode("1.2.8", "authorizes by roles (RBAC)", contains("RBAC")),
     Check(
         "1.2.10",
         "masters",

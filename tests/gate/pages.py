@@ -135,17 +135,13 @@ def with_steps(role: Path, readme: str) -> dict[Path, str]:
 def with_checks(text: str) -> str:
     """Update the table of CIS checks, and their numbers in the text."""
     passing = sum(check.deviation is None for check in cis.CHECKS)
-    text = re.sub(r"Of \d+ checks \d+ pass", f"Of {len(cis.CHECKS)} checks {passing} pass", text)
+    text = re.sub(r"passes \d+ of the \d+", f"passes {passing} of the {len(cis.CHECKS)}", text)
     rows = [f"| {check.number} | {check.title} | {describe_result(check)} |" for check in cis.CHECKS]
     return with_table(text, CHECKS, rows)
 
 
 def describe_result(check: cis.Check) -> str:
-    if check.deviation:
-        return check.deviation.reason
-    if check.read_values is cis.authorizers:
-        return "pass, but [kube-bench prints `[FAIL]`](#run-kube-bench)"
-    return "pass"
+    return f"[FAIL](#why-checks-fail): {check.deviation.reason}" if check.deviation else "PASS"
 
 
 # --- docs/reference ----------------------------------------------------------------------------------------------------

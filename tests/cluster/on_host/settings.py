@@ -14,7 +14,7 @@ from collections.abc import Callable
 from typing import Any
 
 # Flags that name a file with settings. The files of other flags hold keys, which must not leave the host.
-CONFIGURATION = ("config", "authorization-config")
+CONFIGURATION = ("config",)
 
 
 def read_flags(pid: str) -> dict[str, str]:

@@ -50,17 +50,6 @@ def text(path: str, old: str, new: str) -> Change:
     return change
 
 
-def authorization_file(*kinds: str) -> Change:
-    def change(host: dict[str, Any]) -> None:
-        host["flags"]["kube-apiserver"].pop("authorization-mode", None)
-        host["flags"]["kube-apiserver"]["authorization-config"] = "/authorization.yaml"
-        host["texts"]["/authorization.yaml"] = yaml.safe_dump(
-            {"authorizers": [{"type": kind, "name": kind.lower()} for kind in kinds]}
-        )
-
-    return change
-
-
 @pytest.mark.parametrize(
     ("change", "numbers"),
     [
@@ -78,9 +67,9 @@ def authorization_file(*kinds: str) -> Change:
         pytest.param(flag("kube-apiserver", "token-auth-file", "/tokens"), ["1.2.2"], id="forbidden flag"),
         pytest.param(flag("kube-apiserver", "kubelet-client-key", None), ["1.2.4"], id="one of two flags missing"),
         pytest.param(flag("kube-apiserver", "audit-log-maxage", "29"), ["1.2.17"], id="number too small"),
-        pytest.param(authorization_file("Node", "RBAC"), [], id="authorizers in a file"),
-        pytest.param(authorization_file("Webhook", "RBAC"), ["1.2.7"], id="missing authorizer in a file"),
-        pytest.param(authorization_file("AlwaysAllow"), ["1.2.6", "1.2.7", "1.2.8"], id="AlwaysAllow in a file"),
+        pytest.param(
+            flag("kube-apiserver", "authorization-mode", "AlwaysAllow"), ["1.2.6", "1.2.7", "1.2.8"], id="AlwaysAllow"
+        ),
         pytest.param(flag("kube-scheduler", "profiling", "true"), ["1.4.1"], id="profiling by flag"),
         pytest.param(
             text("/etc/kubernetes/kube-scheduler/config.yaml", "enableProfiling: false", "enableProfiling: true"),
