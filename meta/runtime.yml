@@ -103,6 +103,7 @@ action_groups:
     - units_info
     - upgrade_info
     - user_data
+    - window
     - witness
 plugin_routing:
   callback:

@@ -35,6 +35,10 @@ trial:
   binaries: [previous_kubernetes, busybox, local_path_provisioner]
   setup: [begin]
 
+window:
+  tier: long
+  binaries: [previous_kubernetes]
+
 drains:
   tier: long
   binaries: [previous_kubernetes]

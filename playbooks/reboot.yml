@@ -2,14 +2,17 @@
 # Reboots the hosts that need it, while the cluster stays available: ansible-playbook -i INVENTORY quorate.kubernetes.reboot
 # -e reboot_upgrade_packages=true also upgrades their packages. -e reboot_all=true reboots all hosts. --check lists the hosts in their order, and why.
 # The run holds the run lock, so the playbook heal does not replace an etcd member meanwhile.
-# Usual variables: reboot_all, reboot_upgrade_packages
+# Usual variables: reboot_all, reboot_upgrade_packages, cluster_window_end
 # Manual: docs/workers.md#reboot-hosts-and-install-os-updates
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:
     __cluster_observes_reboots: true
-    __cluster_playbook: {drains: true}
+    __cluster_playbook: {drains: true, fits_window: true}
     __cluster_purpose: upkeep
+
+- name: Check the window, if the run has one
+  import_playbook: stages/open_window.yml
 
 - name: Read the cluster state, if versions change
   import_playbook: stages/cluster_state.yml
@@ -97,6 +100,12 @@
       ansible.builtin.include_role:
         name: quorate.kubernetes.upgrade
         tasks_from: stop_after_failures
+
+    - name: End the play if the window has ended
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: begin_batch
+      when: lookup('quorate.kubernetes.plan', 'cluster.has_window')
   tasks:
     - name: Reboot the host, or record that it failed
       vars:
@@ -119,7 +128,21 @@
   vars:
     __cluster_observes_reboots: true
 
+- name: Delete the records of the reboots, if no host is left for another window
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'run.forget_reboot') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Delete the record on the host
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.reboot
+        tasks_from: finish
+
 - name: Run the hook after_run, and release the run lock
   import_playbook: stages/unlock.yml
   vars:
     __cluster_hooks: [after_run]
+
+- name: Set the exit code, if the window has ended
+  import_playbook: stages/end_window.yml

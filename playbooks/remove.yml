@@ -96,6 +96,12 @@
       # One plan for all hosts.
       run_once: true
 
+    - name: Leave the other hosts as they are, if an upgrade is unfinished
+      quorate.kubernetes.run_plan:
+        part: postponed
+      # One plan for all hosts.
+      run_once: true
+
 # First, because the steps below take time and can fail.
 - name: Ban compromised hosts
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"

@@ -2,14 +2,17 @@
 # Upgrades a running cluster: ansible-playbook -i INVENTORY quorate.kubernetes.upgrade -e cluster_version=1.37.3
 # Packages that the inventory does not name get the defaults of the collection, if these are newer.
 # It has the same stages as site, but saves a snapshot first and drains the nodes. --check prints the order and everything that prevents the upgrade.
-# Usual variables: cluster_version, upgrade_trial, upgrade_only, upgrade_batch
+# Usual variables: cluster_version, upgrade_trial, upgrade_only, upgrade_batch, cluster_window_end
 # Manual: docs/upgrades.md
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:
     __cluster_installs: true
     __cluster_manifests: true
-    __cluster_playbook: {name: upgrade, leaves_out: true, manages_addons: true, renews_pods: true, tests_canaries: true, drains: true, upgrades: true}
+    __cluster_playbook:
+      {name: upgrade, leaves_out: true, manages_addons: true, renews_pods: true, tests_canaries: true, drains: true, upgrades: true, fits_window: true}
+- name: Check the window, if the run has one
+  import_playbook: stages/open_window.yml
 - name: Begin the preview, if there are plan files
   import_playbook: stages/begin_preview.yml
 - name: Read the cluster state, if versions change
@@ -32,6 +35,17 @@
 - name: Save an etcd snapshot, if anything is restarted
   import_playbook: stages/snapshot.yml
   vars: {__snapshot_if: order.steps}
+- name: Begin the control plane, unless the window has ended
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'changes.need_order') if lookup('quorate.kubernetes.plan', 'cluster.has_window') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Begin the masters and etcd nodes, or postpone all hosts
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: window
+      vars: {__cluster_window_before: control_plane}
 - name: Change etcd and the control plane
   import_playbook: stages/control_plane.yml
 - name: Change the nodes
@@ -48,3 +62,5 @@
   vars: {__cluster_hooks: [after_upgrade, after_run]}
 - name: Name the workers that were left out
   import_playbook: stages/left_out.yml
+- name: Set the exit code, if the window has ended
+  import_playbook: stages/end_window.yml

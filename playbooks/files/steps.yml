@@ -7,6 +7,7 @@
 # each       likewise, but one host at a time: see _queue_turns in plugins/plugin_utils/_run/_steps.py
 # once       likewise, but only the first one that has answered, because the step works on the whole cluster
 # needs      a field of the plan that has to be true or filled. unless is the opposite
+# always     the step also runs if the run has postponed hosts, as at the end of its window
 # instance   events, for the etcd for Events
 # hook       the hook that the step runs, with hook_step as its variable. It is a step of its own, so that it costs no task if it is not set
 # has_hooks  the tasks run the hooks before_host and after_host themselves, because all of them belong to the turn of one host
@@ -207,7 +208,8 @@ reboot_host:
     hook_step: reboot_hosts
     hosts: order.reboot_hosts.hosts
     needs: run.has_after_host_hook
-  - {name: Record that the host is finished, run: reboot/finish, hosts: order.reboot_hosts.hosts}
+  - {name: Record that the host is finished, run: reboot/finish, hosts: order.reboot_hosts.hosts, unless: cluster.has_window}
+  - {name: Keep the next window from rebooting it again, run: reboot/finish_in_window, hosts: order.reboot_hosts.hosts, needs: cluster.has_window}
 
 resume_reboot:
   - {name: Wait for the host of an interrupted run, run: reboot/resume, hosts: changes.resume_reboot}
@@ -217,10 +219,11 @@ resume_reboot:
     hook_step: reboot_hosts
     hosts: changes.resume_reboot
     needs: run.has_after_host_hook
-  - {name: Record that the host is finished, run: reboot/finish, hosts: changes.resume_reboot}
+  - {name: Record that the host is finished, run: reboot/finish, hosts: changes.resume_reboot, unless: cluster.has_window}
+  - {name: Keep the next window from rebooting it again, run: reboot/finish_in_window, hosts: changes.resume_reboot, needs: cluster.has_window}
 
 pools:
-  - {name: Report the nodes that failed, run: upgrade/report_failure, once: run.failed_nodes}
+  - {name: Report the nodes that failed, run: upgrade/report_failure, once: run.failed_nodes, always: true}
   # Its preview has tasks of its own, because the batches depend on machines that come and go. A plan must not.
   - {name: Update the pools, run: pools/update, once: survey.pool_master, compares: pools/preview}
 
@@ -260,8 +263,8 @@ finish:
   - {name: Look for a canary that stays cordoned, run: upgrade/check_canaries, once: survey.workers_without_node, unless: run.is_check}
 
 after_changes:
-  - {name: Wait until the applications are ready again, run: workers/await_applications, once: cluster.hosts, needs: run.has_ready_applications}
-  - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks}
-  - {name: Send what the run has changed to the backup storage, run: pki/send_state, hosts: cluster.with_remote}
+  - {name: Wait until the applications are ready again, run: workers/await_applications, once: cluster.hosts, needs: run.has_ready_applications, always: true}
+  - {name: Run the hooks, run: cluster/hooks, hosts: cluster.hosts, needs: run.has_hooks, always: true}
+  - {name: Send what the run has changed to the backup storage, run: pki/send_state, hosts: cluster.with_remote, always: true}
   # Last, so that a check that fails writes no plan.
-  - {name: Write the plan files, run: upgrade/write_plan, hosts: preview.cluster.hosts, needs: run.is_check}
+  - {name: Write the plan files, run: upgrade/write_plan, hosts: preview.cluster.hosts, needs: run.is_check, always: true}

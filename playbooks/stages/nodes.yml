@@ -21,6 +21,12 @@
       when: >-
         lookup('quorate.kubernetes.plan', 'run.failed_nodes') | length > 0 or lookup('quorate.kubernetes.plan', 'run.has_failed_canary')
         or ansible_play_hosts | length < ansible_play_hosts_all | length
+
+    - name: End the play if the window has ended
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: begin_batch
+      when: lookup('quorate.kubernetes.plan', 'cluster.has_window')
   tasks:
     - name: Restart the node, or record that it failed
       vars:

@@ -1,5 +1,5 @@
 ---
-# The stage finish does this too. This one is for playbooks that have steps between the two.
+# The stage finish begins with this one.
 - name: Report failed nodes, and update the pools
   hosts: "{{ lookup('quorate.kubernetes.steps', 'pools', want='hosts') }}"
   strategy: ansible.builtin.linear

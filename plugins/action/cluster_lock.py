@@ -208,7 +208,9 @@ class ActionModule(_host_action.HostAction):
         self.perform_other("quorate.kubernetes.cluster_records", {}, dict(task_vars))
         if not _run_plan.has_stopped(task_vars):
             absent = {*_run_plan.get_lost_hosts(task_vars), *_run_plan.get_left_out(task_vars)}
-            lock.finish(absent=sorted(absent))
+            plan = _run_plan.load()
+            left = plan.postponed.hosts if plan.cluster.has_window else ()
+            lock.finish(absent=sorted({*absent, *left}), has_window_ended=bool(left))
         with contextlib.ExitStack() as stack:
             paths = [lock.get_renewer_file(host) for host in lock.find_held_hosts()]
             files = [stack.enter_context(path.open("r+b")) for path in paths]

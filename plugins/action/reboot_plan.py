@@ -44,6 +44,9 @@ class ActionModule(_base.LocalAction):
                 "Run host_facts with reboot: true first."
             )
         reasons = _list_reasons(state, arguments, resumes=_resumes_interrupted_run(task_vars))
+        # With new updates each night, the run would otherwise never get past the first hosts.
+        if state.get("finished") and _run_plan.load_data()["cluster"]["has_window"]:
+            reasons = []
         if reasons and state["boot"] == _processes.read_boot_id():
             raise _base.Refused(
                 f"{host} has to reboot, but this run works on {host} itself and would end with it. "

@@ -27,6 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
     _decide,
     _host_plans,
     _model,
+    _postpone,
     _rejoin,
     _run_plan,
     _steps,
@@ -306,6 +307,16 @@ class Planner:
             masters = [name for name in reset if "master" in self._topology["leaving"][name]["kinds"]]
         return dataclasses.replace(plan, removal=_model.Removal(reset=reset, dead=dead, virtual_address=masters))
 
+    def postpone_upgrade(self, plan: _model.Plan) -> _model.Plan:
+        """Keep the playbook remove from going on with an upgrade, unless the hosts that stay have to change."""
+        hosts = self._topology["hosts"]
+        removal = _observation.find_registered(self._hostvars, hosts, "remove_plan", key="deleted")
+        if removal["members"]:
+            return plan
+        nodes = _observation.find_registered(self._hostvars, hosts, "remove_nodes", key="nodes")["nodes"]
+        leaving = [node["name"] for node in removal["deleted"]]
+        return _postpone.postpone_upgrade(plan, self._topology, nodes=nodes, leaving=leaving)
+
     def _collect_observations(self, hosts: _model.Hosts) -> dict[str, Observation]:
         return _host_plans.collect_observations(hosts, self._hostvars, run=self._topology["run"])
 
@@ -330,6 +341,7 @@ PARTS: Mapping[str, Callable[[Planner, _model.Plan], _model.Plan]] = {
     "replacement": Planner.plan_replacement,
     "rejoin": Planner.plan_rejoin,
     "removal": Planner.plan_removal,
+    "postponed": Planner.postpone_upgrade,
     "preview_survey": Planner.preview_survey,
     "preview_changes": Planner.preview_changes,
 }

@@ -10,6 +10,7 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _applications,
@@ -22,11 +23,19 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial, _version_reach
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _summary, _timers
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import (
+    _failure,
+    _summary,
+    _timers,
+    _window_report,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan, _window
 
 REPAIR = "repair these hosts, and run site for them. The playbook status shows what is broken."
 AFTER_STOP = "do what the errors above say, then run the same command again."
+AFTER_WINDOW = "run the same command in the next window."
+AFTER_APPROVED_WINDOW = "make a plan of the rest with --check, review it, and apply it in the next window."
+FINISH_UPGRADE = "go on with the playbook upgrade. It also applies your other changes to the inventory."
 UNAPPROVED = "The run has finished, but has made changes that the approved plan does not have:"
 AFTER_UNAPPROVED = (
     "They were not undone. Review them. If neither the cluster nor a variable has changed during the run, "
@@ -95,7 +104,8 @@ def _describe_outdated_pods(topology: _cluster_topology.Topology | None, task_va
     plan = _run_plan.load()
     if not (topology and plan.cluster.playbook.renews_pods):
         return []
-    nodes = _run_plan.without_left_out(plan.survey.nodes, task_vars)
+    postponed = set(plan.postponed.hosts)
+    nodes = [name for name in _run_plan.without_left_out(plan.survey.nodes, task_vars) if name not in postponed]
     if task_vars["ansible_check_mode"]:
         # Their observations still show the pods that a real run would replace.
         renewed = {name for name, host_plan in plan.changes.hosts.items() if host_plan.ends_pods}
@@ -103,6 +113,35 @@ def _describe_outdated_pods(topology: _cluster_topology.Topology | None, task_va
     observations = _observation.get_for_hosts(nodes, task_vars["hostvars"], run=topology["run"])
     outdated = {name: _outdated_pods.read_reasons(observation) for name, observation in observations.items()}
     return [sentence for sentence, _hosts in _outdated_pods.describe(outdated)]
+
+
+def _describe_postponed() -> list[str]:
+    """Return the lines about the hosts that the run leaves to a later one."""
+    plan = _run_plan.load()
+    left = plan.postponed.hosts
+    if not plan.cluster.has_window:
+        unfinished = f"The upgrade of {show_hosts(left)} is unfinished, so the hosts that stay were left as they are."
+        return [unfinished] if left else []
+    lines = []
+    if plan.survey.reboot_finished:
+        lines.append(
+            f"Rebooted in an earlier window, and not considered again: {show_hosts(plan.survey.reboot_finished)}"
+        )
+    if left:
+        lines.extend(_window_report.describe_rest(left, batches=plan.postponed.batches, turns=_window.read_turns()))
+    if left and plan.cluster.playbook.upgrades:
+        lines.append("  After them come any pools, labels and add-ons.")
+    return lines
+
+
+def _suggest_after_postponing() -> str:
+    """Say how to go on, or return an empty text if the run has postponed nothing."""
+    plan = _run_plan.load()
+    if not plan.postponed.hosts:
+        return ""
+    if not plan.cluster.has_window:
+        return FINISH_UPGRADE
+    return AFTER_APPROVED_WINDOW if plan.preview.is_approved else AFTER_WINDOW
 
 
 def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> _summary.Run:
@@ -123,6 +162,8 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
     has_stopped = _run_plan.has_stopped(task_vars)
     if has_stopped:
         next_steps = [AFTER_STOP]
+    elif not is_check and (step := _suggest_after_postponing()):
+        next_steps.append(step)
     elif not is_check:
         # A restore on empty masters looks like a new cluster, but has its own next step.
         playbook_steps = [step for step in arguments["next"] if step]
@@ -149,6 +190,7 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
         applications=_applications.format_notes(is_check=is_check),
         outdated=outdated,
         version_gaps=_run_folder.read(_version_reach.GAPS, ()),
+        postponed=_describe_postponed(),
         then=next_steps,
     )
 

@@ -585,6 +585,15 @@ def _collect_warnings(state: _CheckState) -> None:
     state.warnings += _pool_checks.find_warnings(state.inventory)
     state.warnings += _application_checks.find_warnings(state.inventory)
     state.warnings += _explain_warnings_about_pki(state)
+    state.warnings += _warn_about_ignored_window(state)
+
+
+def _warn_about_ignored_window(state: _CheckState) -> list[str]:
+    """A window in the inventory is meant for other playbooks. One on the command line is meant for this run."""
+    is_extra = "cluster_window_end" in _ansible.get_extra_variable_names(state.task_vars["hostvars"])
+    if state.playbook.fits_window or not is_extra or not state.inventory.get_setting("cluster_window_end"):
+        return []
+    return ["cluster_window_end has no effect on this playbook. Only upgrade and reboot end with a window."]
 
 
 def _explain_warnings_about_pki(state: _CheckState) -> list[str]:

@@ -81,6 +81,7 @@ class CallbackModule(CallbackBase):
         self._failures: dict[str, _run_report.Failure] = {}
         self._failed_items: dict[tuple[str, str], Mapping[str, Any]] = {}
         self._left_out: set[str] = set()
+        self._ends_window: set[str] = set()
         self._next_step = ""
         self._further_steps: list[str] = []
         self._finished = threading.Event()
@@ -157,7 +158,10 @@ class CallbackModule(CallbackBase):
                 is_unreachable=bool(_run_report.find_failed_item(values).get("unreachable")),
             )
 
-    v2_runner_on_unreachable = v2_runner_on_failed
+    def v2_runner_on_unreachable(self, result: Any) -> None:
+        self.v2_runner_on_failed(result)
+        if _ansible.get_result_task(result).action == "quorate.kubernetes.window":
+            self._ends_window.add(_ansible.get_result_host(result))
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
         self._finished.set()
@@ -165,6 +169,9 @@ class CallbackModule(CallbackBase):
         seconds = time.monotonic() - self._started_at
         if not failures:
             self._display.display(f"The run took {_run_report.format_duration(seconds)}.")
+            return
+        if all(failure.host in self._ends_window for failure in failures):
+            self._display.display(_run_report.describe_window_end(seconds=seconds))
             return
         changes = [] if self._has_summary else _journal.read_changes(phase=_journal.APPLY)
         changed_hosts = {change.host for change in changes}
@@ -174,7 +181,7 @@ class CallbackModule(CallbackBase):
             failures,
             seconds=seconds,
             check=bool(_ansible.get_command_line().get("check")),
-            finished=not stats.failures and self._left_out.issuperset(stats.dark),
+            finished=not stats.failures and self._left_out.union(self._ends_window).issuperset(stats.dark),
             then=self._next_step,
             further_steps=[] if stats.failures else self._further_steps,
             contact_problems=_contact.read_problems(),

@@ -289,7 +289,11 @@ class Node(TypedDict):
     status: NodeStatus
 
 
-class Reboot(TypedDict):
+class _Finished(TypedDict, total=False):
+    finished: bool  # a run with a window has finished the host, and has left others
+
+
+class Reboot(_Finished):
     """Whether the host needs a reboot, and how far a run has got with it."""
 
     reasons: list[str]

@@ -368,6 +368,7 @@ ansible_facts:
           description:
             - Why the host has to reboot. C(boot) changes with each boot. Null without O(reboot).
             - C(planned) is true if the playbook C(reboot) was interrupted before the reboot of the host, and C(rebooted) if after it.
+            - C(finished) is there if a run with a window has finished the host, and has left others.
           returned: always
           type: dict
           sample: {reasons: [kernel 6.1.0-30-amd64 was installed after the last boot], planned: false, boot: 8ff1a2c4-6d5e-4b7a 12}

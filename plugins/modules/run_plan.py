@@ -90,10 +90,12 @@ options:
       - V(api_hosts) takes all but masters and etcd nodes out of the plays that prepare hosts, until the next survey.
       - V(unchanged) compares the workers that are alike, and takes those without changes out of the plays that compare hosts.
       - V(differing) does the same for each part of a host in which M(quorate.kubernetes.compare_host) has found no difference.
+      - V(postponed) takes all hosts out of the plays of C(remove) that change them, if only workers leave and an upgrade is unfinished.
       - V(preview_survey) and V(preview_changes) are V(unchanged) and V(changes) for the stage C(preview).
     type: str
     choices:
-      [cluster, survey, api_hosts, unchanged, differing, programs, changes, order, healing, replacement, rejoin, removal, preview_survey, preview_changes]
+      [cluster, survey, api_hosts, unchanged, differing, programs, changes, order, healing, replacement, rejoin, removal, postponed,
+       preview_survey, preview_changes]
     required: true
 seealso:
   - module: quorate.kubernetes.run_check

@@ -78,6 +78,10 @@ options:
         description: Whether C(upgrade_drain) decides which nodes are drained, and not C(workers_drain).
         type: bool
         default: false
+      fits_window:
+        description: Internal. Whether it begins no host after C(cluster_window_end).
+        type: bool
+        default: false
       leaves_out:
         description: Whether it goes on without a few workers that fail.
         type: bool

@@ -216,6 +216,7 @@ class Topology(TypedDict):
     inventory_directory: str  # the same, without cluster_state_directory
     remote: Remote
     hooks: dict[str, str]  # the tasks file of each hook that is set
+    has_window: bool  # whether cluster_window_end is set
     pipeline: Pipeline
 
     versions: dict[str, str]  # of each package, without a v

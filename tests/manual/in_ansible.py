@@ -65,7 +65,8 @@ def inventory(sources: list[str], extra_vars: list[str], playbook: str = "site")
             variables.extra_vars.update(loader.load(given) if given.startswith("{") else parse_kv(given))
     HostVars(inventory=hosts, variable_manager=variables, loader=loader)
     name = playbook if playbook in ("site", "upgrade") else ""
-    arguments = {"lock": False, "playbook": {"name": name, "upgrades": playbook == "upgrade"}}
+    traits = {"name": name, "upgrades": playbook == "upgrade", "fits_window": playbook in ("upgrade", "reboot")}
+    arguments = {"lock": False, "playbook": traits}
     data = {"hosts": "all", "gather_facts": False, "tasks": [{"quorate.kubernetes.topology": arguments}]}
     play = Play.load(data, variable_manager=variables, loader=loader)
     task = play.tasks[0].block[0]

@@ -85,6 +85,19 @@ CASES = {
         0,
         long=True,
     ),
+    "trial_is_completed_in_windows": Case(
+        f"masters=3 pool events; anna: add w2; anna: add w3; anna: site; anna: {BEGIN_TRIAL} window=m1; anna: set minor=1.37; "
+        "anna: upgrade upgrade_trial=complete window=m1; anna: backup; w2: stop; anna: remove remove_hosts=w2; "
+        "bert: copy anna; bert: upgrade upgrade_trial=complete window=w1; bert: upgrade upgrade_trial=complete window=w3",
+        0,
+        long=True,
+    ),
+    "reboot_in_windows_with_a_kill": Case(
+        "masters=3; anna: reboot reboot_all=true window=m2; anna: reboot reboot_all=true window=w1 killed=w1:2; "
+        "anna: reboot reboot_all=true window=w1",
+        0,
+        long=True,
+    ),
     "add_on_of_a_colleague": Case(
         f"{LOCAL}; anna: set addon=a,b; anna: site killed=m1:3; bert: site; bert: set addon=b,c; bert: restore restore_snapshot=last; anna: site; "
         "anna: set addon=none; anna: site addons_remove=shop",

@@ -18,6 +18,7 @@ import json
 import re
 from collections.abc import Iterator
 
+from tests.cluster.window import WINDOW_ENDED
 from tests.simulation import keys, view
 from tests.simulation.steps import HOST_VERBS, Setup, Step
 from tests.simulation.view import Outcome, View
@@ -28,6 +29,7 @@ CHANGING_KEYS = ("restore", "rotate_ca", "rotate_keys", "rotate_all")
 PRUNING = ("site", "upgrade")
 """The others warn of add-ons that differ from the inventory, and leave them to these."""
 REMOTE = "the remote"
+UPGRADE_IS_UNFINISHED = "is unfinished, so the hosts that stay were left as they are"
 NO_SPACE = "No space left on device"
 
 
@@ -65,7 +67,12 @@ class Run:
 
     @property
     def has_converged(self) -> bool:
-        return self.outcome.code == 0 and self.step.verb in CONVERGING and not self.is_preview
+        leaves_upgrade = self.step.verb == "remove" and UPGRADE_IS_UNFINISHED in self.outcome.output
+        return self.outcome.code == 0 and self.step.verb in CONVERGING and not self.is_preview and not leaves_upgrade
+
+    @property
+    def has_window_ended(self) -> bool:
+        return self.outcome.code == WINDOW_ENDED and "The window has ended. Left" in self.outcome.output
 
     @property
     def was_interrupted(self) -> bool:
@@ -119,6 +126,7 @@ class Oracle:
         self._interrupted: Run | None = None
         self._has_asked = False
         self._trial_request = ""
+        self._rebooted: set[str] = set()
         self._known_objects: dict[str, set[str]] = {}
 
     def judge(self, step: Step, outcome: Outcome, before: View, after: View) -> list[Violation]:
@@ -141,6 +149,7 @@ class Oracle:
             self._versions,
             self._addons,
             self._trial,
+            self._window,
         )
         found = [Violation(number, text) for number, check in enumerate(checks, start=1) for text in check(run)]
         self._remember(run)
@@ -330,6 +339,7 @@ class Oracle:
         is_refused = (
             outcome.code != 0
             and not run.was_interrupted
+            and not run.has_window_ended
             and (self._can_finish(run) or "Nothing was changed" in outcome.output)
         )
         changed = [*run.changed_hosts, *["pki"] * run.changed_pki, *[REMOTE] * (run.before.remote != run.after.remote)]
@@ -347,6 +357,7 @@ class Oracle:
             not former
             or former.step.command != run.step.command
             or run.outcome.code == 0
+            or run.has_window_ended
             or not self._has(run, former.checkout)
         ):
             return
@@ -400,6 +411,21 @@ class Oracle:
             needed = ("rollback",) if new_behaviour == behaviour else ("rollback", "complete")
             if binary != behaviour and self._trial_request not in needed:
                 yield f"the API server of {name} has left the trial, although no run has asked for that"
+
+    def _window(self, run: Run) -> Iterator[str]:
+        """11. After the end of a window no worker is begun, and a later window reboots no host again."""
+        last, drained = run.step.value("window"), run.outcome.drained
+        later = drained[drained.index(last) + 1 :] if last in drained else ()
+        if workers := sorted(set(later) - self._masters):
+            yield f"the window has ended with {last}, but the run has drained {', '.join(workers)}"
+        if run.step.verb != "reboot" or run.is_preview:
+            return
+        if last and (again := self._rebooted.intersection(run.outcome.rebooted)):
+            yield f"the run has rebooted {', '.join(sorted(again))} again"
+        if run.has_window_ended:
+            self._rebooted.update(run.outcome.rebooted)
+        elif run.outcome.code == 0 or not last:
+            self._rebooted = set()
 
 
 def _changed(outcome: Outcome) -> list[str]:

@@ -125,7 +125,15 @@ class PlayedWorld(World):
         self.runs, self.cpu = self.runs + 1, self.cpu + run.cpu
         if NO_ANSWER in run.output:
             raise NotImplementedError(f"'{step}': {run.output[run.output.index(NO_ANSWER) :][:3000]}")
-        return Outcome(run.code, run.output, tuple(outages.found), interim_hosts=tuple(interim_hosts))
+        calls = [(name, module, given) for name, module, given in run.calls if not given.get(CHECK)]
+        return Outcome(
+            run.code,
+            run.output,
+            tuple(outages.found),
+            interim_hosts=tuple(interim_hosts),
+            drained=tuple(given.get("name") for _name, _module, given in calls if given.get("state") == "drained"),
+            rebooted=tuple(name for name, module, _given in calls if module == "shutdown"),
+        )
 
 
 def _collect_states(host: Host) -> list[view.Host]:

@@ -58,7 +58,9 @@ class _Writer:
             self.interrupt,
         )
         # The hosts of the lab have the binaries of one version, and the probe knows neither reboots nor spares.
-        played = () if real else (self.upgrade, self.trial, self.update, self.reboot, self.heal, self.addon)
+        played = (
+            () if real else (self.upgrade, self.trial, self.update, self.reboot, self.heal, self.addon, self.window)
+        )
         for _episode in range(self._one(3, 4)):
             self._one(*episodes, self.reset, *played)()
 
@@ -147,6 +149,18 @@ class _Writer:
         self._say("anna: set minor=1.37")
         self._maybe_killed("anna", f"upgrade{self._one('', '', ' --limit=masters')}", self._one(*self._masters))
         self.run()
+
+    def window(self) -> None:
+        command = self._one("upgrade", "reboot reboot_all=true")
+        self._say("anna: add w4; anna: site")
+        if command == "upgrade":
+            self._say("anna: set minor=1.37")
+        self._say(f"anna: {command} window={self._one(*self._masters, 'w1')}")
+        if self._one(True, False):
+            self._say("w4: stop; anna: remove remove_hosts=w4")
+        else:
+            self.run()
+        self._maybe_killed(self._successor("anna"), f"{command} window=w4", "w1")
 
     def trial(self) -> None:
         self._maybe_killed("anna", BEGIN_TRIAL, self._one(*self._masters))

@@ -18,6 +18,7 @@ The cluster has the worker w1, and anna has built it. With events it has an etcd
     NAME: delete PATH                a file of pki
     HOST,HOST: stop, start, empty, fill_disk, free_disk
 
+upgrade and reboot also take window=HOST: their window ends as soon as this host is begun.
 restore and reset need no confirmation here, and restore_snapshot may also be first or last: of the snapshots in the checkout.
 
 Only the state machine takes these:

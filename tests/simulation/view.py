@@ -111,6 +111,8 @@ class Outcome:
         failed_requests: those of the probe.
         interim_hosts: the name and the state of a host after each change, and before each rollback.
             Only simulated hosts show them.
+        drained: the nodes that it has drained, in this order. Likewise.
+        rebooted: the hosts that it has rebooted. Likewise.
     """
 
     code: int = 0
@@ -118,6 +120,8 @@ class Outcome:
     outages: tuple[Outage, ...] = ()
     failed_requests: tuple[str, ...] = ()
     interim_hosts: tuple[tuple[str, Host], ...] = ()
+    drained: tuple[str, ...] = ()
+    rebooted: tuple[str, ...] = ()
 
     @property
     def was_killed(self) -> bool:

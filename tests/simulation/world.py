@@ -12,6 +12,7 @@ from pathlib import Path
 from unittest import mock
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from tests.cluster.window import write_window
 from tests.company_root import make_ca
 from tests.simulation import keys, view
 from tests.simulation.steps import FIRST, HOST_VERBS, Setup, Step
@@ -187,6 +188,8 @@ class World(abc.ABC):
             f"restore_snapshot={word}": f"restore_snapshot=snapshots/{name}"
             for word, name in (("first", saved[0]), ("last", saved[-1]))
         }
+        if host := step.value("window"):
+            paths[f"window={host}"] = f"@{write_window(self.folder, ends_at=host)}"
         words = [paths.get(word, word) for word in (*step.command[1:], *GIVEN.get(step.verb, ()))]
         return [word if word.startswith("-") else f"--extra-vars={word}" for word in words]
 

@@ -159,6 +159,7 @@ CONTROL_NODE_PATHS = {
     "cluster_plan_json",
     "cluster_plan_markdown",
     "cluster_state_directory",
+    "cluster_window_file",
     "diagnose_directory",
     "etcd_snapshot_destination",
     "monitoring_directory",

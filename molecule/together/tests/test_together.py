@@ -41,6 +41,7 @@ from tests.cluster.probe import Probe
 from tests.cluster.secrets import TEST_SECRET, search_files, search_patterns
 from tests.cluster.ssh import pipe_file
 from tests.cluster.stolen_token import Machine, Target
+from tests.cluster.window import WINDOW_ENDED, write_window
 
 MASTERS = ["m1", "m2", "m3"]
 WORKER, SPARE, MACHINE = "w1", "e4", "web-1"
@@ -205,6 +206,8 @@ def test_site_builds_the_cluster(inventory, variables, assert_events_are_separat
             "objects": [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "note"}}],
             "namespace": "notes",
         }
+        # A later test takes it away, so that each node restarts.
+        settings["workers_kubelet_flags"] = {"v": 1}
     run(FIRST_CONTROL_NODE, "site")
     api = first_api()
     assert api.host == variables["m1"]["cluster_api_virtual_address"]
@@ -229,6 +232,24 @@ def test_machine_joins_after_a_request_with_an_odd_name(cloud, variables, first_
         script = pools.user_data_file(kind="script")
         pipe_file(cloud.ensure(MACHINE)["address"], file=script, command="cat >join.sh && sh join.sh && rm join.sh")
         pools.wait_for(MACHINE)
+
+
+def test_upgrade_leaves_the_pool_to_the_next_window(cloud, tmp_path):
+    pools, result = Pools(FIRST_CONTROL_NODE, cloud=cloud), tmp_path / "window.json"
+    revision = _model.get_annotation(pools.nodes()[MACHINE], _model.REVISION)
+    with edit(FIRST_CONTROL_NODE / SETTINGS) as settings:
+        del settings["workers_kubelet_flags"]
+    arguments = ("-e", f"@{write_window(tmp_path, ends_at=WORKER)}", "-e", f"cluster_window_file={result}")
+    first = run_playbook("upgrade", *arguments, inventory=FIRST_CONTROL_NODE)
+    assert first.code == WINDOW_ENDED, first.last_lines
+    assert json.loads(result.read_text(encoding="utf-8"))["left"] == [MACHINE]
+    assert _model.get_annotation(pools.nodes()[MACHINE], _model.REVISION) == revision
+
+    write_window(tmp_path, ends_at=WORKER)
+    assert_ok(run_playbook("upgrade", *arguments, inventory=FIRST_CONTROL_NODE))
+    node = pools.nodes()[MACHINE]
+    assert _model.get_annotation(node, _model.REVISION) != revision
+    assert not node["spec"].get("unschedulable")
 
 
 def test_backup_passes_the_drill(hosts):

@@ -21,8 +21,10 @@ if TYPE_CHECKING:
 RECORD = f"{_files.STATE_DIRECTORY}/reboot"
 """The playbook reboot writes the boot ID into this file on each host that it will reboot.
 
-It deletes the file after the last step of the host.
+It deletes the file after the last step of the host. A run with a window writes L(FINISHED) instead, and deletes the
+files when no host is left.
 """
+FINISHED = "finished"
 
 UPDATED_PACKAGE = re.compile(r"^ +\* (\S+)$", re.MULTILINE)
 KERNEL = "/boot/vmlinuz-"
@@ -39,9 +41,21 @@ def observe(root: str = "", *, components: Collection[str] = ()) -> Reboot:
     if not reasons and os.path.exists(f"{root}/run/reboot-required"):
         reasons = ["/run/reboot-required exists"]
     reasons += _find_replaced_code(components)
-    boot = _processes.read_boot_id()
     recorded = _files.read_text(f"{root}{RECORD}").strip()
-    return {"reasons": reasons, "planned": recorded == boot, "rebooted": recorded not in ("", boot), "boot": boot}
+    return build_section(reasons, recorded=recorded, boot=_processes.read_boot_id())
+
+
+def build_section(reasons: list[str], *, recorded: str, boot: str) -> Reboot:
+    """Tell from the content of the record how far a run has got with the host."""
+    section: Reboot = {
+        "reasons": reasons,
+        "planned": recorded == boot,
+        "rebooted": recorded not in ("", boot, FINISHED),
+        "boot": boot,
+    }
+    if recorded == FINISHED:
+        section["finished"] = True
+    return section
 
 
 def _find_replaced_code(components: Collection[str]) -> list[str]:

@@ -181,6 +181,7 @@ def build_topology(
         sandbox=_sandbox.build_sandbox(inventory),
         has_cloud_provider=inventory.get_setting("cluster_cloud_provider") == "external",
         hooks={name: path for name, path in inventory.get_setting("cluster_hooks").items() if path},
+        has_window=bool(inventory.get_setting("cluster_window_end")),
         pipeline={
             "json": inventory.get_setting("cluster_plan_json"),
             "markdown": inventory.get_setting("cluster_plan_markdown"),

@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _further_images
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _further_images, _window_end
 
 # Variables with a path on hosts. Other paths are derived from it, and systemd units contain it without quotes.
 HOST_PATHS = (
@@ -41,6 +41,8 @@ HOST_PATHS = (
     "workers_network_ready_path",
 )
 MAY_BE_EMPTY = (
+    "cluster_window_end",
+    "cluster_window_timezone",
     "etcd_log_directory",
     "node_firewall_networks",
     "restore_objects_namespace",
@@ -183,6 +185,10 @@ RULES: Mapping[str, ValueRule] = {
     "cluster_history_length": _require_range("a number of runs", 1),
     "cluster_remote_keep": _RETENTION,
     "cluster_size": _require_range("a number of nodes", 0),
+    "cluster_window_end": ValueRule(_window_end.FORMS, _window_end.is_time),
+    "cluster_window_timezone": ValueRule(
+        "a time zone that the control node knows, such as Europe/Berlin or UTC,", _window_end.is_timezone
+    ),
     "addons_metrics_server_replicas": _require_range("a number of pods", 1),
     "addons_ready_timeout": _TIMEOUT,
     "adopt_timeout": _TIMEOUT,

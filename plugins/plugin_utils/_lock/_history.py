@@ -30,6 +30,8 @@ _FIELDS = {
     "restarts": expect_list(expect_fields({"component": TEXT, "reason": TEXT, "hosts": expect_list(TEXT)})),
 }
 """Hosts keep their records, so a later version may only add fields."""
+_WINDOW = "has_window_ended"
+"""An optional field of a finished run."""
 
 _PHRASES = {
     "addon_records": "changed add-ons",
@@ -72,10 +74,12 @@ class RunRecorder:
 
     Attributes:
         absent: The hosts that the run has finished without, or None while it has not finished.
+        has_window_ended: Whether its window has ended before some of these.
     """
 
     def __init__(self) -> None:
         self.absent: list[str] | None = None
+        self.has_window_ended = False
         self._tasks: dict[str, tuple[_journal.Task, dict[str, str]]] = {}
 
     def read(self, notes: Iterable[tuple[str, _journal.Task, Sequence[_journal.Change]]]) -> None:
@@ -110,6 +114,7 @@ class RunRecorder:
             state = FAILED
         else:
             state = RUNNING
+        window = {_WINDOW: True} if self.has_window_ended else {}
         return {
             "run": claim.run,
             **claim.holder,
@@ -117,6 +122,7 @@ class RunRecorder:
             "state": state,
             "failure": "" if state == FINISHED else last_failure,
             "absent": self.absent or [],
+            **window,
             "changes": {module: _deduplicate(hosts) for module, hosts in changes.items()},
             "restarts": [
                 {"component": component, "reason": reason, "hosts": _deduplicate(hosts)}
@@ -141,7 +147,8 @@ def merge_records(records: Iterable[Any], *, limit: int) -> list[dict[str, Any]]
             continue
         known_fields = {name: record.get(name) for name in _FIELDS}
         if not any(find_problems("record", known_fields)):
-            valid.append(known_fields)
+            window = {_WINDOW: True} if record.get(_WINDOW) else {}
+            valid.append({**known_fields, **window})
     valid.sort(key=lambda record: (record["state"] != RUNNING, record["until"]))
     by_run = {record["run"]: record for record in valid}
     newest_runs = sorted(by_run)[-limit:]
@@ -176,7 +183,8 @@ def _format_record(record: Mapping[str, Any]) -> Iterator[str]:
         yield f"  restarted {component} on {show_hosts(restart['hosts'])} ({to_one_line(restart['reason'])})"
     if record["state"] == FINISHED:
         absent = f", without {show_hosts(record['absent'])}" if record["absent"] else ""
-        yield f"  finished at {text['until']}{absent}"
+        ending = "stopped at the end of its window" if record.get(_WINDOW) else "finished"
+        yield f"  {ending} at {text['until']}{absent}"
     elif record["state"] == RUNNING:
         yield f"  has not finished: it still runs, or its control node was lost after {text['until']}"
     else:

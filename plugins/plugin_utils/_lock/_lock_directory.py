@@ -67,9 +67,9 @@ class LockDirectory:
     def read_hosts(self) -> list[str]:
         return list(self._read("claim").get("hosts", ()))
 
-    def finish(self, *, absent: Sequence[str]) -> None:
+    def finish(self, *, absent: Sequence[str], has_window_ended: bool = False) -> None:
         """Tell the history that the run has come to its end, without these hosts."""
-        self._append_progress({"absent": list(absent)})
+        self._append_progress({"absent": list(absent), "has_window_ended": has_window_ended})
 
     def offer(self, document: str, *, replaces_foreign: bool) -> None:
         """Have the renewers send the records of the cluster."""

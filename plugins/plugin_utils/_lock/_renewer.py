@@ -167,7 +167,9 @@ class LockRenewer:
     def _build_record(self, progress: IO[bytes], journal: IO[bytes], *, over: bool) -> dict[str, object] | None:
         self._recorder.read(_journal.parse(_read_new_lines(journal)))
         for line in _read_new_lines(progress):
-            self._recorder.absent = json.loads(line)["absent"]
+            ending = json.loads(line)
+            self._recorder.absent = ending["absent"]
+            self._recorder.has_window_ended = ending["has_window_ended"]
         return self._recorder.build_record(self._claim, over=over, now=_run_lock.format_now())
 
 

@@ -205,6 +205,14 @@ def summarize(
     return lines + format_next_steps([*steps, *further_steps])
 
 
+def describe_window_end(*, seconds: float) -> str:
+    """Format the last line of a run whose window has ended. Ansible has just called one host unreachable."""
+    return (
+        f"The run took {format_duration(seconds)}, and has stopped at the end of its window. "
+        "Nothing has failed, and no host is unreachable."
+    )
+
+
 def _is_explained(failure: Failure, problems: Mapping[str, ContactProblem]) -> bool:
     return failure.host in problems and failure.message.rstrip().endswith(str(problems[failure.host]))
 

@@ -37,7 +37,11 @@ NOUNS = {"authority": "CA", "folder": "directory"}
 """The words for kinds that have another name in the journal."""
 PLURALS = {"directory": "directories"}
 INTERRUPTIONS = ("restart", "stop", "drain", "end_pods", "rebuild")
-BOOKKEEPING_TASKS = ("Record on the host that it has to reboot", "Delete the record of the reboot")
+BOOKKEEPING_TASKS = (
+    "Record on the host that it has to reboot",
+    "Record on the host that it is finished",
+    "Delete the record of the reboot",
+)
 """They are shown only for a host that has no other change."""
 
 ACTIONS = {
@@ -80,6 +84,7 @@ class Run:
         applications: the lines about those that were or are down.
         outdated: which pods still have to be replaced.
         version_gaps: where a version that the run was asked for has no effect.
+        postponed: the lines about what the run leaves to a later one.
         then: what to do next.
     """
 
@@ -96,6 +101,7 @@ class Run:
     applications: Sequence[str] = ()
     outdated: Sequence[str] = ()
     version_gaps: Sequence[str] = ()
+    postponed: Sequence[str] = ()
     then: Sequence[str] = ()
 
 
@@ -138,6 +144,7 @@ def format_summary(run: Run) -> list[str]:
         lines.append(f"Unreachable or failed: {show_hosts(run.lost, most=SHOWN_ABSENT)}")
     if run.outside:
         lines.append(f"Outside of the limit: {show_hosts(run.outside)}")
+    lines.extend(run.postponed)
     lines.extend(_contact.format_report(run.contact_problems))
     return lines + _run_report.format_next_steps(run.then)
 

@@ -84,6 +84,7 @@ def group_hosts(
         own_network_nodes=list(topology["nodes"]) if topology["network"]["is_own"] else [],
         has_network_addon=bool(topology["network"]["addons"]),
         has_network_in_etcd=topology["network"]["store"] == "etcd",
+        has_window=playbook.fits_window and topology["has_window"],
     )
 
 
@@ -118,6 +119,11 @@ def has_events_quorum(observation: Observation) -> bool:
 def has_reboot_record(observation: Observation) -> bool:
     reboot = observation.get("reboot")
     return bool(reboot and (reboot.get("planned") or reboot.get("rebooted")))
+
+
+def has_finished_reboot(observation: Observation) -> bool:
+    reboot = observation.get("reboot")
+    return bool(reboot and reboot.get("finished"))
 
 
 def survey_hosts(
@@ -164,6 +170,7 @@ def survey_hosts(
         with_options=[name for name in members if _has_options(topology, name, observations[name])],
         has_addons=bool(topology.get("addons")) or any(_has_addon_records(observations[name]) for name in masters),
         reboot_interrupted=[name for name, observation in observations.items() if has_reboot_record(observation)],
+        reboot_finished=[name for name, observation in observations.items() if has_finished_reboot(observation)],
         abilities=_network_findings.find_common_abilities(topology, observations) if topology.get("is_new") else [],
     )
     survey = _add_events_etcd(survey, topology, observations)

@@ -26,6 +26,7 @@ class Playbook:
 
     name: str = ""  # in its plan files; empty if it has none
     drains: bool = False  # whether upgrade_drain decides about drains, and not workers_drain
+    fits_window: bool = False  # whether it begins no host after cluster_window_end
     leaves_out: bool = False  # whether it goes on without a few workers that fail
     renews_pods: bool = False  # whether it replaces outdated pods, on the nodes that it may drain
     manages_addons: bool = False  # whether it applies addons_extra, and deletes add-ons
@@ -64,6 +65,7 @@ class ClusterHosts:
     own_network_nodes: Hosts = ()  # all nodes, if it has one
     has_network_addon: bool = False  # whether that CNI is in addons_extra
     has_network_in_etcd: bool = False
+    has_window: bool = False  # whether this run has to fit one
 
 
 @dataclasses.dataclass(frozen=True)
@@ -102,6 +104,7 @@ class Survey:
     former_events: Hosts = ()  # run the etcd for Events, which the cluster no longer has
     has_addons: bool = False  # whether the inventory or the cluster has an add-on with a record
     reboot_interrupted: Hosts = ()
+    reboot_finished: Hosts = ()  # in an earlier window, which has left other hosts
     pool_master: Hosts = ()  # one master, if the cluster has pools and all masters were observed
     former_pools: Sequence[str] = ()  # masters have them, but the inventory does not
     any_pool_master: Hosts = ()  # one master, at best with a running API server, if there are pools or former ones
@@ -189,6 +192,14 @@ class Order:
 
 
 @dataclasses.dataclass(frozen=True)
+class Postponed:
+    """What the run leaves to a later upgrade or reboot. With any host, it takes only the steps that have C(always)."""
+
+    hosts: Hosts = ()  # also nodes of pools
+    batches: int = 0  # in which a window has left them
+
+
+@dataclasses.dataclass(frozen=True)
 class Healing:
     """The hosts that the playbook heal contacts after it has asked the members."""
 
@@ -258,6 +269,7 @@ class Plan:
     programs: Binaries = Binaries()
     changes: Changes = dataclasses.field(default_factory=Changes)
     order: Order = dataclasses.field(default_factory=Order)
+    postponed: Postponed = Postponed()
     healing: Healing = Healing()
     replacement: Replacement = Replacement()
     rejoin: Rejoin = Rejoin()
@@ -276,6 +288,7 @@ def parse(data: Mapping[str, Any]) -> Plan:
         programs=Binaries(**data["programs"]),
         changes=_parse_changes(data["changes"]),
         order=_parse_order(data["order"]),
+        postponed=Postponed(**data["postponed"]),
         healing=Healing(**data["healing"]),
         replacement=Replacement(**data["replacement"]),
         rejoin=Rejoin(**data["rejoin"]),

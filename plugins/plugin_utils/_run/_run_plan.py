@@ -54,8 +54,10 @@ def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:
     nothing_to_compare = "unchanged" in plan["decided"] and failed_set.issuperset(survey["to_compare"])
     canaries = {*survey["canaries"], *plan["changes"]["canaries"]}
     failed_nodes = _get_group(variables, FAILED_NODES)
+    has_window_ended = plan["cluster"]["has_window"] and bool(plan["postponed"]["hosts"])
     run = {
         "absent": [*survey["absent"], *failed],
+        "ends_window": _choose_host_to_end_window(plan) if has_window_ended else [],
         "failed": failed,
         "failed_nodes": failed_nodes,
         "has_after_host_hook": "after_host" in plan["cluster"]["hooks"],
@@ -66,10 +68,28 @@ def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:
         "has_order_file": bool(variables.get("upgrade_plan_file")),
         "has_planned": "changes" in plan["decided"] or nothing_to_compare,
         "has_ready_applications": _applications.has_ready(),
+        "has_window_ended": has_window_ended,
         "is_check": bool(variables.get("ansible_check_mode")),
         "nodes": [name for name in survey["nodes"] if name not in failed_set],
+        "forget_reboot": _list_finished_reboots(plan),
     }
     return {**plan, "run": run}
+
+
+def _choose_host_to_end_window(plan: Mapping[str, Any]) -> list[str]:
+    """Return the host that is reported as unreachable: the next one, or any if only nodes of pools are left."""
+    observed = plan["survey"]["hosts"]
+    return [name for name in plan["postponed"]["hosts"][:1] if name in observed] or observed[:1]
+
+
+def _list_finished_reboots(plan: Mapping[str, Any]) -> list[str]:
+    """Return the hosts that are recorded as finished, once no host is left for another window."""
+    if plan["postponed"]["hosts"] or plan["survey"]["absent"]:
+        return []
+    hosts = list(plan["survey"]["reboot_finished"])
+    if plan["cluster"]["has_window"]:
+        hosts += [*plan["changes"]["resume_reboot"], *plan["order"]["reboot_hosts"]["hosts"]]
+    return list(dict.fromkeys(hosts))
 
 
 def get_earlier_hosts(variables: Mapping[str, Any]) -> list[str]:

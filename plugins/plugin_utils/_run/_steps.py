@@ -49,6 +49,7 @@ class Step:
     once: str = ""
     needs: str = ""
     unless: str = ""
+    always: bool = False
     instance: str = "objects"
     hook: str = ""
     hook_step: str = ""
@@ -141,7 +142,8 @@ def select_hosts(step: Step, plan: Plan) -> list[str]:
     named_hosts = get_field(plan, step.field)
     is_needed = get_field(plan, step.needs) if step.needs else True
     is_excluded = get_field(plan, step.unless) if step.unless else False
-    if is_excluded or not is_needed:
+    is_postponed = plan["postponed"]["hosts"] and not step.always
+    if is_excluded or is_postponed or not is_needed:
         return []
     hosts = _without_failed(named_hosts, plan)
     if step.once:

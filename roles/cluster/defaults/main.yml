@@ -128,6 +128,15 @@ cluster_plan_fail_on_drift: false
 # A file that cluster_plan_json has written. site and upgrade change nothing if their plan differs from it.
 cluster_plan_approved: ""
 
+# The time after which upgrade and reboot begin no host, such as "04:00". See docs/windows.md.
+cluster_window_end: ""
+
+# Its time zone, such as Europe/Berlin. By default that of the control node.
+cluster_window_timezone: ""
+
+# File on the control node that a run writes if the end of its window is the only reason why it has not finished.
+cluster_window_file: ""
+
 # external, if a cloud controller manager manages the nodes. Its manifests belong in addons_cloud_files.
 cluster_cloud_provider: none
 
@@ -161,4 +170,7 @@ __cluster_updates_records: false  # whether the topology is computed again if th
 __cluster_run: ""  # the token of the run, if it has a topology already
 __cluster_addresses: {}  # found on the hosts
 __cluster_abilities: []  # of the kernels of a new cluster
+__cluster_window_state: checked  # this and the next two are options of the module window
+__cluster_window_before: ""
+__cluster_window_hosts: []
 __cluster_digests: {}  # of the facts before a hook

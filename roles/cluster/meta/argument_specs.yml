@@ -209,6 +209,23 @@ argument_specs:
           - V(none) turns it off. An empty value is refused.
         type: path
         default: ''
+      cluster_window_end:
+        description:
+          - The time after which C(upgrade) and C(reboot) begin no host, such as V(04:00) or V(2027-03-01T04:00+01:00). Other playbooks ignore it.
+          - A time without a date is at most 12 hours ahead. The page docs/windows.md explains it.
+          - V(none) turns it off. An empty value is refused.
+        type: str
+        default: ''
+      cluster_window_timezone:
+        description:
+          - The time zone of O(cluster_window_end), such as V(Europe/Berlin). By default that of the control node.
+        type: str
+        default: ''
+      cluster_window_file:
+        description:
+          - File on the control node that a run writes if the end of its window is the only reason why it has not finished. Empty for none.
+        type: path
+        default: ''
       cluster_cloud_provider:
         description:
           - With V(external), a cloud controller manager gives each node its provider ID, zone and addresses, and deletes the Nodes of machines

@@ -5,3 +5,5 @@
   loop: "{{ __cluster_hooks | select('in', cluster_topology.hooks) | list }}"
   loop_control:
     loop_var: __cluster_hook
+  vars:
+    hook_hosts_left: "{{ lookup('quorate.kubernetes.plan', 'postponed.hosts') }}"

@@ -8,7 +8,7 @@
 #   Check that deleted pools have no nodes             once   check_deleted.yml  nodes_info
 #   Delete the pools that the inventory no longer has  once   delete.yml         nodes_info, pool_definitions, manifests
 #   Update the pools                                   once   update.yml         manifests, pool_definitions, nodes_info, summary, node, cluster_info,
-#                                                                                applications_info, pool_nodes, smoke_test
+#                                                                                applications_info, window, pool_nodes, smoke_test
 #
 # `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
 

@@ -37,15 +37,10 @@
     drains: "{{ query('quorate.kubernetes.drain_settings', *__pools_plan.batches, nodes=__pools_read.nodes) }}"
   when: __pools_drains and __pools_plan.batches | length > 0
 
-- name: Update each canary
-  ansible.builtin.include_tasks: update_canary.yml
-  loop: "{{ __pools_plan.batches | select('subset', __pools_plan.canaries) | list }}"
-  loop_control:
-    loop_var: __pools_batch
-
+# The canaries come first.
 - name: Update each batch
-  ansible.builtin.include_tasks: update_batch.yml
-  loop: "{{ __pools_plan.batches | reject('subset', __pools_plan.canaries) | list }}"
+  ansible.builtin.include_tasks: begin_batch.yml
+  loop: "{{ __pools_plan.batches }}"
   loop_control:
     loop_var: __pools_batch
 
@@ -59,4 +54,4 @@
     revisions: "{{ __pools_revisions }}"
     wait: "{{ __pools_waits_for_all }}"
     wait_timeout: "{{ pools_ready_timeout }}"
-  when: __pools_plan.not_ready | length > 0
+  when: __pools_plan.not_ready | length > 0 and not __pools_are_postponed

@@ -18,6 +18,7 @@ __pools_playbook: "{{ lookup('quorate.kubernetes.plan', 'cluster.playbook') }}"
 __pools_staying: "{{ __pools_read.nodes | rejectattr('name', 'in', remove_plan.deleted | default([]) | map(attribute='name') | list) | list }}"
 __pools_revisions: "{{ __pools_published.revisions | default({}) }}"
 
+__pools_are_postponed: "{{ lookup('quorate.kubernetes.plan', 'postponed.hosts') | length > 0 }}"
 __pools_drains: "{{ lookup('quorate.kubernetes.drains_pools') }}"
 
 # A node that misses a stage of a rotation is cut off. So a rotation ignores a limit, and waits for nodes that are not ready.

@@ -10,7 +10,7 @@
 #   Check the masters                                        once      masters.yml         assert
 #   Read the etcd members                                    once      etcd_members.yml    etcd_info
 #   Read the nodes                                           once      nodes.yml           nodes_info
-#   Check that the cluster can do without the hosts          once      preflight.yml       removal_plan
+#   Plan the removal before anything is changed              once      preflight.yml       removal_plan
 #   Record the bans for later runs                           once      record.yml          lineinfile
 #   Delete the API objects of the banned hosts               once      expel.yml           expelled_nodes
 #   Ban compromised hosts from etcd                          once      etcd_users.yml      etcd_access

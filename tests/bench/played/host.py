@@ -140,7 +140,7 @@ class Host(Server):
     def _observe_reboot(self) -> dict:
         boot, record = self.boot_id({})["boot"], self.path(_reboot_observe.RECORD)
         recorded = record.read_text() if record.exists() else ""
-        return {"reasons": [], "planned": recorded == boot, "rebooted": recorded not in ("", boot), "boot": boot}
+        return _reboot_observe.build_section(self.state.get("reboot_reasons", []), recorded=recorded, boot=boot)
 
     def _observe_components(self) -> dict:
         """A member that was removed exits at each start."""

@@ -1,0 +1,3 @@
+---
+# Short, so that a test can keep a member down for longer.
+heal_after: 60

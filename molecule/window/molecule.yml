@@ -1,0 +1,20 @@
+---
+# Maintenance while the watcher runs: a minor upgrade in three windows, with a worker that dies between two. The versions are those of the scenario upgrade.
+scenario:
+  name: window
+  test_sequence:
+    - create
+    - converge
+    - verify
+    - verify ../shared/secrets
+    - destroy
+ansible:
+  env:
+    QUORATE_TEST_VERSION: 1.36.7  # make docs: previous kubernetes
+verifier:
+  additional_files_or_dirs: []
+  options:
+    # Each test needs the cluster that the one before it has left.
+    exitfirst: true
+  env:
+    QUORATE_TEST_VERSION: ""
