@@ -63,6 +63,8 @@ action_groups:
     - kubeconfig
     - left_out
     - local_backup
+    - maintenance_check
+    - maintenance_record
     - manifests
     - node
     - nodes_info

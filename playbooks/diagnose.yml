@@ -10,6 +10,7 @@
     __cluster_lock: false
     __cluster_purpose: report
     __cluster_needs: inventory
+    __cluster_playbook: {ignores_maintenance: true}
 
 - name: Observe the cluster
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"

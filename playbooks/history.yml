@@ -9,6 +9,7 @@
     __cluster_lock: false
     __cluster_purpose: report
     __cluster_needs: masters
+    __cluster_playbook: {ignores_maintenance: true}
 
 - name: Read the history
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.lock') }}"

@@ -6,7 +6,7 @@
 # Manual: docs/etcd.md
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_needs: etcd, __cluster_purpose: upkeep}
+  vars: {__cluster_needs: etcd, __cluster_purpose: upkeep, __cluster_playbook: {needs_all_members: true}}
 
 - name: Find out whether the named members join again
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.etcd') if etcd_corrupt_member | default('') else [] }}"

@@ -7,6 +7,7 @@
   vars:
     __cluster_lock: false
     __cluster_needs: localhost
+    __cluster_playbook: {ignores_maintenance: true}
 
 - name: Write the monitoring configuration
   hosts: localhost

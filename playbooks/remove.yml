@@ -150,6 +150,20 @@
       # Any member can do it.
       run_once: true
 
+# After the bans, which nothing may hold up.
+- name: Check that the hosts may leave while others are out for maintenance
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') if lookup('quorate.kubernetes.plan', 'cluster.in_maintenance') else [] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Check the masters and members that are out
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.remove
+        tasks_from: check_maintenance
+      # One answer for all hosts.
+      run_once: true
+
 - name: Check that the etcd for Events can do without the hosts
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
   strategy: ansible.builtin.linear

@@ -6,6 +6,7 @@
   import_playbook: stages/observe.yml
   vars:
     __cluster_needs: inventory
+    __cluster_playbook: {ignores_maintenance: true}
     __cluster_purpose: "{{ 'report' if reset_force | default(false) | bool else 'reset' }}"
 
 - name: Ask for confirmation, and check that the rest of the cluster survives
@@ -52,11 +53,18 @@
         name: quorate.kubernetes.reset
         tasks_from: forget_node
 
-- name: Back up the CAs on the control node
+- name: Clean up the control node
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.inventory') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:
+    - name: End the maintenance of hosts, if the whole cluster is reset
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.reset
+        tasks_from: end_maintenance
+      # One record for the cluster.
+      run_once: true
+
     - name: Back up the CAs
       ansible.builtin.import_role:
         name: quorate.kubernetes.reset

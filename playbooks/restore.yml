@@ -10,7 +10,7 @@
   vars:
     __cluster_restores: true
     __cluster_manifests: true
-    __cluster_playbook: {replaces_etcd: true}
+    __cluster_playbook: {replaces_etcd: true, ignores_maintenance: true}
 
 - name: Read the state and the data of etcd
   # Also on masters that the inventory no longer has as members.

@@ -10,7 +10,7 @@ major_changes:
   - Network - a run that adds hosts checks their ports and their pod network, and names what a firewall blocks.
   - Settings - flags and configuration are checked against upstream's schemas. New clusters enforce NetworkPolicies, and reserve memory and CPU.
   - Applications - local volumes, LoadBalancer addresses, Gateway API and Ingress are built in. The inventory can name your own add-ons and Helm charts.
-  - Hosts - playbooks add, reboot, remove, expel and reset hosts, and replace dead etcd members.
+  - Hosts - playbooks add, reboot, remove, expel and reset hosts, take them out for maintenance, and replace dead etcd members.
   - Upgrades - ``upgrade`` reports what would break, runs the new control plane on trial with a rollback, and tests one worker first.
   - Drains - they keep the last ready replica of an application until another is ready. Previews and summaries name the applications that are down.
   - Certificates - playbooks renew certificates, rotate CAs and keys, and lock out a former administrator.

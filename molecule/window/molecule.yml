@@ -6,6 +6,7 @@ scenario:
     - create
     - converge
     - verify
+    - verify maintenance
     - verify ../shared/secrets
     - destroy
 ansible:

@@ -222,6 +222,35 @@ resume_reboot:
   - {name: Record that the host is finished, run: reboot/finish, hosts: changes.resume_reboot, unless: cluster.has_window}
   - {name: Keep the next window from rebooting it again, run: reboot/finish_in_window, hosts: changes.resume_reboot, needs: cluster.has_window}
 
+# The steps of reboot_host that come before the reboot. The host is recorded last, so a run that fails leaves it in service.
+take_out:
+  - {name: Read which applications are ready, run: workers/read_applications, once: changes.stop_pods}
+  - name: Run the hook before_host
+    run: cluster/host_hook
+    hook: before_host
+    hook_step: maintenance
+    hosts: maintenance.take_out
+    needs: run.has_before_host_hook
+  - {name: Check that etcd and the API can do without the host, run: reboot/check, hosts: maintenance.take_out}
+  - {name: Drain the node, run: workers/drain_node, hosts: order.drain_nodes, unless: run.has_drain_hook}
+  - {name: Drain the node between its hooks, run: workers/drain, hosts: order.drain_nodes, needs: run.has_drain_hook}
+  - {name: Check that etcd and the API can still do without the host, run: reboot/check, hosts: maintenance.take_out}
+  - {name: Record that the host is out, run: maintenance/record_out, hosts: maintenance.record_out}
+
+# Those that come after it.
+bring_back:
+  - {name: Wait for the components, run: reboot/resume, hosts: maintenance.bring_back, unless: run.is_check}
+  - {name: Wait until etcd has its member back, run: reboot/confirm, hosts: maintenance.bring_back}
+  - {name: Label the node, run: addons/nodes, once: survey.nodes, needs: maintenance.applies_inventory}
+  - {name: Uncordon the node, run: workers/uncordon, hosts: maintenance.uncordon}
+  - name: Run the hook after_host
+    run: cluster/host_hook
+    hook: after_host
+    hook_step: maintenance
+    hosts: maintenance.bring_back
+    needs: run.has_after_host_hook
+  - {name: Record that the host is back, run: maintenance/record_back, hosts: maintenance.bring_back}
+
 pools:
   - {name: Report the nodes that failed, run: upgrade/report_failure, once: run.failed_nodes, always: true}
   # Its preview has tasks of its own, because the batches depend on machines that come and go. A plan must not.

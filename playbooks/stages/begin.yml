@@ -18,8 +18,10 @@
         name: quorate.kubernetes.cluster
         tasks_from: lock
 
-- name: Use the cluster records, if those of the control node were outdated
-  hosts: "{{ ['localhost', 'all'] if lookup('quorate.kubernetes.plan', 'has_outdated_records') else [] }}"
+- name: Use the cluster records, if those of the control node were outdated or a host is out for maintenance
+  hosts: >-
+    {{ ['localhost', 'all']
+    if lookup('quorate.kubernetes.plan', 'has_outdated_records') or lookup('quorate.kubernetes.plan', 'cluster.in_maintenance') else [] }}
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
@@ -30,6 +32,7 @@
         tasks_from: lock
       vars:
         __cluster_run: "{{ cluster_topology.run }}"
+      when: lookup('quorate.kubernetes.plan', 'has_outdated_records')
 
     # If other records were outdated, the masters have been asked only now.
     - name: Use the versions that the masters have
@@ -39,3 +42,9 @@
       vars:
         __cluster_run: "{{ cluster_topology.run }}"
       when: lookup('quorate.kubernetes.plan', 'has_outdated_records')
+
+    - name: Check that the run can do without the hosts that are out
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: check_maintenance
+      when: lookup('quorate.kubernetes.plan', 'cluster.in_maintenance') | length > 0

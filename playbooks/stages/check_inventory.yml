@@ -12,3 +12,4 @@
         tasks_from: check
       vars:
         __cluster_needs: localhost
+        __cluster_playbook: {ignores_maintenance: true}

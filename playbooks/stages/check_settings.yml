@@ -12,4 +12,5 @@
         tasks_from: check
       vars:
         __cluster_lock: false
+        __cluster_playbook: {ignores_maintenance: true}
         __cluster_observes: masters

@@ -25,6 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _contact,
     _host_action,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _maintenance
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import (
     _claim,
     _holder,
@@ -92,7 +93,9 @@ class ActionModule(_host_action.HostAction):
         lock.save_answer(host, answer, asked_at=asked_at)
         if answer.error:
             # The host is not asked again, because it may have refused a password.
-            _remember_unreachable(host, answer.error)
+            _remember_unreachable(host, answer.error, task_vars)
+            if host in cluster.in_maintenance:
+                return {"enough": False}
             warning = f"The run lock was not taken on {host}: {answer.error.rstrip('.')}."
             return {"enough": False, "warnings": [warning]}
 
@@ -132,7 +135,7 @@ class ActionModule(_host_action.HostAction):
         script = _claim.build_script(_claim.Claim(run="", holder={}), "read")
         answer = self._run_script(script, seconds=READ_SECONDS)
         if answer.error:
-            _remember_unreachable(host, answer.error)
+            _remember_unreachable(host, answer.error, task_vars)
             return {"enough": False}
         return {"enough": False, **self._update_records(answer, arguments, task_vars)}
 
@@ -245,6 +248,9 @@ def _describe_missing_majority(lock: LockDirectory) -> str:
     return f"This run holds the run lock on only {held_count} of {len(hosts)} masters and etcd members ({causes})."
 
 
-def _remember_unreachable(host: str, error: str) -> None:
+def _remember_unreachable(host: str, error: str, task_vars: Mapping[str, Any]) -> None:
+    out = _cluster_topology.get_maintenance(_cluster_topology.get_topology(task_vars))
+    if host in out:
+        error = f"{_maintenance.describe(host, out[host])}, and does not answer: {error}"
     with _memory.edit() as memory:
         memory.silent[host] = error

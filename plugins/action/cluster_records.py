@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
@@ -41,6 +42,7 @@ class ActionModule(_base.LocalAction):
         "backup": {"type": "str", "choices": ["none", "snapshot", "whole"], "default": "none"},
         "drill": {"type": "str", "choices": ["none", "begun", "passed"], "default": "none"},
         "drill_snapshot": {"type": "str", "default": ""},
+        "required": {"type": "bool", "default": False},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -62,7 +64,19 @@ class ActionModule(_base.LocalAction):
         lock.offer(memory.sign_document(), replaces_foreign=memory.checked)
         hosts = lock.find_held_hosts()
         wait_until(lambda: all(map(lock.has_seen_offer, hosts)), timeout=WAIT_SECONDS, poll=_renewer.POLL_SECONDS)
+        if arguments["required"]:
+            _require_stored(lock)
         return {"records": sorted(memory.document.records)}
+
+
+def _require_stored(lock: _lock_directory.LockDirectory) -> None:
+    """Fail unless other runs will read the records. A renewer that has failed tries again with its next renewal."""
+    if not wait_until(lock.is_offer_safe, timeout=WAIT_SECONDS, poll=_renewer.POLL_SECONDS):
+        lacking = [host for host in lock.read_hosts() if not lock.has_stored_offer(host)]
+        raise _base.Refused(
+            f"The records could not be stored on {show_hosts(lacking)}, so other control nodes may not know of this "
+            "change. Check the connection and the free space in /var/lib there, and run the same command again."
+        )
 
 
 def _collect_records(topology: _cluster_topology.Topology) -> dict[str, str]:

@@ -9,6 +9,7 @@ It decides whether etcd members are replaced, and records it. No host is contact
 from __future__ import annotations
 
 import dataclasses
+import functools
 import json
 import os
 import time
@@ -20,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _l
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan, _healing_plan, _rejoin_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _replacement
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _maintenance, _record, _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
 
 # Ansible does not read files as inventory whose name starts with a dot.
@@ -31,6 +32,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "directory": {"type": "path", "required": True},
     "events_views": {"type": "dict", "default": {}},
     "has_hook": {"type": "bool", "default": False},
+    "in_maintenance": {"type": "dict", "default": {}},
     "key": {"type": "str", "default": ""},
     "members": {"type": "list", "elements": "str", "default": []},
     "own_group": {"type": "bool", "default": True},
@@ -124,8 +126,10 @@ class ActionModule(_base.LocalAction):
         )
         memory = store.read_memory()
         members = arguments["members"]
-        main = _triage(_damage_plan.MAIN_ETCD, arguments["views"], memory=memory, members=members, now=now)
-        events = _triage(_damage_plan.EVENTS_ETCD, arguments["events_views"], memory=memory, members=members, now=now)
+        out = {name: since for name, since in arguments["in_maintenance"].items() if name in members}
+        sort_members = functools.partial(_triage, memory=memory, members=members, in_maintenance=out, now=now)
+        main = sort_members(_damage_plan.MAIN_ETCD, arguments["views"])
+        events = sort_members(_damage_plan.EVENTS_ETCD, arguments["events_views"])
         cluster = main.cluster
 
         damaged = _rejoin_plan.list_memory_keys([main, events])
@@ -144,6 +148,7 @@ class ActionModule(_base.LocalAction):
         )
         decision, rejoins = _rejoin_plan.decide(replacement, [main, events], memory=memory, after=limits.after, now=now)
         decision = _refuse_other_version(decision, cluster, arguments["version"])
+        decision = _respect_maintenance(decision, out)
         if arguments["remember"] and not self._task.check_mode:
             store.write_memory(memory, decision)
 
@@ -241,12 +246,14 @@ def _triage(
     *,
     memory: _healing_plan.HealingMemory,
     members: Sequence[str],
+    in_maintenance: Collection[str],
     now: float,
 ) -> _rejoin_plan.Triage:
     """Find the dead and the damaged members of one etcd cluster, from the result of etcd_info on each host."""
     views = {str(name): _healing_plan.parse_view(answer) for name, answer in answers.items()}
-    cluster = _healing_plan.merge_views(views)
-    return _rejoin_plan.triage_members(component, cluster, views, memory=memory, members=members, now=now)
+    cluster = _healing_plan.set_aside(_healing_plan.merge_views(views), in_maintenance)
+    in_service = [name for name in members if name not in in_maintenance]
+    return _rejoin_plan.triage_members(component, cluster, views, memory=memory, members=in_service, now=now)
 
 
 def _refuse_other_version(
@@ -259,6 +266,19 @@ def _refuse_other_version(
     if not problem:
         return decision
     return _healing_plan.HealingDecision(_healing_plan.REFUSE, f"{decision.reason} {problem}", decision.members)
+
+
+def _respect_maintenance(
+    decision: _healing_plan.HealingDecision, in_maintenance: Mapping[str, str]
+) -> _healing_plan.HealingDecision:
+    """Refuse each healing while a member is out, because etcd adds a member only while all others are healthy."""
+    if not in_maintenance:
+        return decision
+    if decision.action in (_healing_plan.HEAL, _healing_plan.REFUSE):
+        conflict = _maintenance.describe_conflict(in_maintenance, "no member is replaced meanwhile")
+        return _healing_plan.HealingDecision(_healing_plan.REFUSE, f"{decision.reason} {conflict}", decision.members)
+    states = [f"{_maintenance.describe(name, since)}, and is left alone." for name, since in in_maintenance.items()]
+    return dataclasses.replace(decision, reason=" ".join([decision.reason, *states]))
 
 
 def _remember_healing(store: HealingStore, *, members: Collection[str], spares: Collection[str]) -> None:

@@ -93,6 +93,9 @@ def _check_limit(needs: str, plan: _model.Plan, task_vars: Mapping[str, Any]) ->
     """Refuse a limit that has none of the hosts on which the playbook works."""
     control_node = _ansible.get_raw_variables(task_vars["hostvars"], "localhost")["inventory_hostname"]
     needed = [control_node] if needs == "localhost" else getattr(plan.cluster, needs)
+    if needs != "localhost":
+        # The module maintenance_check judges these, once the records are up to date.
+        needed = [*needed, *plan.cluster.in_maintenance]
     if not set(needed) & set(task_vars["ansible_play_hosts_all"]):
         raise _base.Refused(
             f"Nothing was changed, because --limit has no {NEEDS[needs]}, and this playbook works there. "

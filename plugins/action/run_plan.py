@@ -18,14 +18,16 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections import _paths
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity, _maintenance
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan, _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
     _decide,
     _host_plans,
+    _maintenance_guards,
+    _maintenance_plan,
     _model,
     _postpone,
     _rejoin,
@@ -67,7 +69,8 @@ class Planner:
         # nodes.
         if observations.keys().isdisjoint(self._topology["masters"]):
             connected += _memory.read().masters
-        survey = _decide.survey_hosts(self._topology, observations, connected=connected)
+        in_maintenance = plan.cluster.in_maintenance
+        survey = _decide.survey_hosts(self._topology, observations, connected=connected, in_maintenance=in_maintenance)
         found_addresses = self._identify(observations) if self._arguments["identify"] else {}
 
         playbook = plan.cluster.playbook
@@ -99,7 +102,7 @@ class Planner:
         return dataclasses.replace(
             plan,
             survey=survey,
-            connections=self._plan_connections(observations, absent=survey.absent),
+            connections=self._plan_connections(observations, absent=[*survey.absent, *in_maintenance]),
             programs=_model.Binaries(),
             changes=_model.Changes(),
             order=_model.Order(),
@@ -116,9 +119,10 @@ class Planner:
 
     def _read_nodes_to_rebuild(self, playbook: _model.Playbook, observations: Mapping[str, Observation]) -> list[str]:
         named = _runtime_rebuild.read_names(self._task_vars)
-        if named and playbook.name != "site":
+        if named and playbook.name != "site" and named != [playbook.brings_back]:
             raise _base.Refused(
-                f"Nothing was changed. Only the playbook site takes {_runtime_rebuild.VARIABLE}. Run that first."
+                f"Nothing was changed. Only the playbook site takes {_runtime_rebuild.VARIABLE}. Run that first. "
+                "The playbook maintenance takes it only for the host that it brings back."
             )
         if absent := set(named).difference(observations):
             raise _base.Refused(
@@ -234,6 +238,10 @@ class Planner:
         order = _decide.plan_order(
             steps, nodes=plan.cluster.nodes, starts_masters=bool(plan.changes.start_control_plane)
         )
+        if out := plan.cluster.in_maintenance:
+            observations = self._collect_observations(plan.cluster.lock)
+            if problem := _maintenance_guards.check_order(self._topology, order, observations, out=out):
+                raise _base.Refused(f"Nothing was restarted. {problem}\nUntil then, you can limit runs to workers.")
         return dataclasses.replace(plan, order=order)
 
     def preview_survey(self, plan: _model.Plan) -> _model.Plan:
@@ -274,8 +282,15 @@ class Planner:
         replacement = _decide.plan_replacement(
             self._topology, control_planes, voters=healing["voters"], resumes=healing["resumes"], has_events=has_events
         )
+        self._refuse_replacement_in_maintenance(replacement)
         plan = dataclasses.replace(plan, replacement=replacement)
         return self._with_changes(plan, _decide.plan_replacement_changes(replacement))
+
+    def _refuse_replacement_in_maintenance(self, replacement: _model.Replacement) -> None:
+        """Another run may have taken a member out after the decision, and before this run took the lock."""
+        for member, since in _inventory_records.read_maintenance(self._topology["directory"]).items():
+            if self._topology["etcd_replaced"].get(member) in replacement.spares:
+                raise _base.Refused(f"Nothing was changed, because {_maintenance.describe(member, since)}.")
 
     def plan_rejoin(self, plan: _model.Plan) -> _model.Plan:
         """Choose the members with damaged data that join again."""
@@ -317,6 +332,23 @@ class Planner:
         leaving = [node["name"] for node in removal["deleted"]]
         return _postpone.postpone_upgrade(plan, self._topology, nodes=nodes, leaving=leaving)
 
+    def plan_maintenance(self, plan: _model.Plan) -> _model.Plan:
+        """Plan the steps for the host that is taken out for maintenance, or brought back."""
+        playbook = plan.cluster.playbook
+        observations = self._collect_observations(plan.survey.hosts)
+        try:
+            if playbook.takes_out:
+                drain = _host_plans.is_drained(self._hostvars[playbook.takes_out], drain=playbook.drains)
+                return _maintenance_plan.plan_take_out(plan, self._topology, observations, drain=drain)
+            plan = _maintenance_plan.plan_bring_back(plan, self._topology, observations)
+        except _maintenance_plan.MaintenanceError as error:
+            raise _base.Refused(f"Nothing was changed. {error}") from error
+        # An empty master that the inventory has got meanwhile is no peer yet.
+        unbuilt = [name for name in plan.connections.new if name != playbook.brings_back]
+        built = {name: observation for name, observation in observations.items() if name not in unbuilt}
+        absent = [*plan.survey.absent, *plan.cluster.in_maintenance, *unbuilt]
+        return dataclasses.replace(plan, connections=self._plan_connections(built, absent=absent))
+
     def _collect_observations(self, hosts: _model.Hosts) -> dict[str, Observation]:
         return _host_plans.collect_observations(hosts, self._hostvars, run=self._topology["run"])
 
@@ -342,6 +374,7 @@ PARTS: Mapping[str, Callable[[Planner, _model.Plan], _model.Plan]] = {
     "rejoin": Planner.plan_rejoin,
     "removal": Planner.plan_removal,
     "postponed": Planner.postpone_upgrade,
+    "maintenance": Planner.plan_maintenance,
     "preview_survey": Planner.preview_survey,
     "preview_changes": Planner.preview_changes,
 }

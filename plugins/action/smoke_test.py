@@ -24,13 +24,14 @@ def build_cluster_arguments(topology: Topology, *, master: str, hosts: list[str]
     They have the names of nodes, not of hosts.
     """
     chosen = {master, *hosts}
+    out = _cluster_topology.get_maintenance(topology)
     names = {host: topology["hosts"][host]["name"] for host in topology["nodes"]}
     return {
         # A new name, because the namespace of an earlier test may stay Terminating.
         "namespace": _objects.PREFIX + secrets.token_hex(3),
         "nodes": [name for host, name in names.items() if host in chosen],
         "runner": names[master],
-        "api_servers": {names[host]: url for host, url in topology["api"]["servers"].items()},
+        "api_servers": {names[host]: url for host, url in topology["api"]["servers"].items() if host not in out},
         "domain": topology["domain"],
     }
 

@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _new_hosts,
     _run_folder,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial, _version_reach
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _maintenance, _trial, _version_reach
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import (
@@ -30,6 +30,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import 
     _window_report,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate, _run_plan, _window
+
+DONE = "done"
+"""The file in the folder of the run with the lines that tasks have noted."""
 
 REPAIR = "repair these hosts, and run site for them. The playbook status shows what is broken."
 AFTER_STOP = "do what the errors above say, then run the same command again."
@@ -152,12 +155,14 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
     changed_hosts = {change.host for change in changes}
     outdated = _describe_outdated_pods(topology, task_vars)
 
+    cluster = _run_plan.load().cluster
+    out = _cluster_topology.get_maintenance(topology) if topology else {}
     hosts = _run_plan.list_observed_hosts(task_vars)
     left_out = set(_run_plan.build_view(task_vars)["run"]["failed"])
     lost = _run_plan.find_missing_hosts(task_vars)
 
     next_steps = []
-    if left_out or lost:
+    if left_out or lost.difference([cluster.playbook.takes_out]):
         next_steps.append(REPAIR)
     has_stopped = _run_plan.has_stopped(task_vars)
     if has_stopped:
@@ -185,8 +190,9 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
         has_stopped=has_stopped,
         contact_problems=_contact.read_problems(left_out | lost),
         outside=hosts.difference(task_vars["ansible_play_hosts_all"]) if task_vars.get("ansible_limit") else (),
+        in_maintenance=[_maintenance.describe(name, out[name]) for name in cluster.in_maintenance if hosts],
         has_hooks=bool(topology and topology["hooks"]),
-        done=[line for line in arguments["done"] if line],
+        done=[line for line in (*arguments["done"], *_run_folder.read_entries(DONE)) if line],
         applications=_applications.format_notes(is_check=is_check),
         outdated=outdated,
         version_gaps=_run_folder.read(_version_reach.GAPS, ()),
@@ -208,6 +214,7 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         if arguments["state"] == "noted":
             _run_folder.append(_run_folder.NEXT_STEPS, [line.strip() for line in arguments["next"]])
+            _run_folder.append(DONE, [line.strip() for line in arguments["done"]])
             return {}
         run = _collect_run(arguments, task_vars)
         lines = _summary.format_summary(run)

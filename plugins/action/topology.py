@@ -495,7 +495,7 @@ def _check_before_reading(hosts: list[str], hostvars: Mapping[str, Any], *, take
 
 
 def _add_host_records(state: _CheckState) -> None:
-    """Add the replaced etcd members, the expelled hosts and the detected addresses to the inventory."""
+    """Add the replaced etcd members, the hosts that are expelled or out, and the detected addresses to the inventory."""
     arguments = state.arguments
     directory = state.state_directory
     groups, group_problems = _group_checks.clean_removal_groups(state.groups, state.parsed.settings.values)
@@ -509,8 +509,10 @@ def _add_host_records(state: _CheckState) -> None:
     inventory, address_problems = _inventory_records.with_addresses(
         inventory, directory=directory, from_this_run=arguments["addresses"]
     )
+    inventory, maintenance_problems = _inventory_records.with_maintenance(inventory, directory=directory)
     state.inventory = inventory
     state.problems += [*group_problems, *address_problems, *replacement_problems, *expulsion_problems]
+    state.problems += maintenance_problems
 
 
 def _add_cluster_records(state: _CheckState, templates: _templates.Templates) -> None:

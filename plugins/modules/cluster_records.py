@@ -11,8 +11,8 @@ short_description: Internal. Store the records of a cluster on its masters and e
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - These are the replaced members, expelled hosts, found addresses, versions and pinned checksums, the stage of a rotation,
-    and the times of the last backup and drill.
+  - These are the replaced members, expelled hosts, hosts in maintenance, found addresses, versions and pinned checksums,
+    the stage of a rotation, and the times of the last backup and drill.
   - They go to the hosts on which the run holds the run lock. M(quorate.kubernetes.cluster_lock) reads them at the start of a run.
   - The versions of the run are recorded once it has fetched all binaries.
   - It never reports a change, because the task that has changed a record does. In check mode it does nothing.
@@ -38,6 +38,11 @@ options:
       - With O(drill=passed), the name of its snapshot.
     type: str
     default: ''
+  required:
+    description:
+      - Internal. Whether to fail unless most masters and members have stored the records, or all that answer.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""

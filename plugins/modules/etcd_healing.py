@@ -44,6 +44,11 @@ options:
       - Whether the hook C(new_spare) can make spares. If so, a lack of spares is not an error, and RV(machines) says which to make.
     type: bool
     default: false
+  in_maintenance:
+    description:
+      - Internal. The hosts that are out for maintenance, each with the time since when. While a member is, none is replaced.
+    type: dict
+    default: {}
   key:
     description:
       - With O(state=provided), the key of the machine, from RV(machines).

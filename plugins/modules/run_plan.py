@@ -95,7 +95,7 @@ options:
     type: str
     choices:
       [cluster, survey, api_hosts, unchanged, differing, programs, changes, order, healing, replacement, rejoin, removal, postponed,
-       preview_survey, preview_changes]
+       maintenance, preview_survey, preview_changes]
     required: true
 seealso:
   - module: quorate.kubernetes.run_check

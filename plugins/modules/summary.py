@@ -36,7 +36,7 @@ options:
     default: []
   state:
     description:
-      - V(noted) prints nothing. It keeps the lines of O(next) for the summary, which prints them in check mode too.
+      - V(noted) prints nothing. It keeps the lines of O(done) and O(next) for the summary, which prints them in check mode too.
     type: str
     choices: [noted, printed]
     default: printed

@@ -110,6 +110,26 @@ options:
         description: Internal. Whether C(rotate_former_passphrases) also open the keys and the archives.
         type: bool
         default: false
+      ignores_maintenance:
+        description: Internal. Whether it treats a host that is out for maintenance like any other. By default it leaves such a host alone.
+        type: bool
+        default: false
+      needs_all_hosts:
+        description: Internal. Whether it is refused while a host is out for maintenance.
+        type: bool
+        default: false
+      needs_all_members:
+        description: Internal. Whether it is refused while an etcd member is out for maintenance.
+        type: bool
+        default: false
+      takes_out:
+        description: Internal. The host that it takes out for maintenance.
+        type: str
+        default: ""
+      brings_back:
+        description: Internal. The host whose maintenance it ends.
+        type: str
+        default: ""
   provisional:
     description:
       - Whether the run reads the cluster records next. It then computes the topology again if O(needs_addresses) is not met.
@@ -286,6 +306,11 @@ topology:
       returned: success
       type: dict
       sample: {}
+    maintenance:
+      description: Internal. The hosts that are out for maintenance, each with the time since when.
+      returned: success
+      type: dict
+      sample: {m2: "2026-11-21T12:00:00Z"}
     in_use:
       description: Names of all hosts except unused spares, sorted.
       returned: success

@@ -258,6 +258,7 @@ class Topology(TypedDict):
     pools: dict[str, Pool]
     leaving: dict[str, Host]  # what the playbook remove removes. The kinds are those that each host loses
     expelled: dict[str, str]  # hosts that API servers refuse, each with its line in expelled_hosts.txt
+    maintenance: dict[str, str]  # hosts that are out for maintenance, each with the time since when, in UTC
 
     etcd: list[str]
     etcd_urls: dict[str, str]  # for clients
@@ -277,6 +278,11 @@ def get_trial_version(topology: Topology) -> str:
     """Return the version of Kubernetes that the control plane runs on trial; empty if there is none."""
     trial = topology.get("trial")
     return trial["version"] if trial else ""
+
+
+def get_maintenance(topology: Topology) -> dict[str, str]:
+    """Return since when each host is out for maintenance."""
+    return topology.get("maintenance") or {}
 
 
 def find_topology(variables: Mapping[str, Any]) -> Topology | None:

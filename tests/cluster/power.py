@@ -1,14 +1,29 @@
-"""Power for hosts that reboot themselves."""
+"""Shuts hosts down, and powers those on that reboot themselves."""
 
 from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Collection
 
+from testinfra.host import Host
+
 from lab import podman
 
 from .background import BackgroundThreads
 from .lab_command import run_lab_command
+from .wait import wait_until
+
+
+def shut_down(host: Host, name: str) -> None:
+    """Let a host end its services, and wait until it is off. The lab command `start` switches it on again."""
+    host.run("systemd-run --on-active=1 --timer-property=AccuracySec=100ms systemctl poweroff")
+    wait_until(f"the shutdown of {name}", lambda: not _is_on(name), within=180, every=1)
+    # It also closes the SSH connections to the host.
+    run_lab_command("kill", name)
+
+
+def _is_on(name: str) -> bool:
+    return any(container.name == name and container.running for container in podman.existing())
 
 
 class PowerSupply(BackgroundThreads):

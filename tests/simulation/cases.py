@@ -116,6 +116,14 @@ CASES = {
         0,
         long=True,
     ),
+    "maintenance_from_several_checkouts": Case(
+        "masters=3 remote pool events; bert: copy anna; anna: maintenance maintenance_take_out=m1; "
+        "bert: set etcd_flag=2; bert: site; m1: stop; bert: add s1; bert: heal; anna: site; m1: start; m1: empty; "
+        "carl: clone anna; carl: maintenance maintenance_bring_back=m1 killed=m1:3; "
+        "carl: maintenance maintenance_bring_back=m1; anna: site",
+        0,
+        long=True,
+    ),
     "disaster_after_a_rotation": Case(
         f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0
     ),

@@ -9,6 +9,8 @@
 6. Exit code 0 means that the next preview is empty for the hosts of the run. A refused run has changed nothing.
 7. After any interruption the same command, from any current checkout, finishes.
 8. No host gets a newer default version until upgrade has asked for it, and no run takes it back.
+
+The methods of the oracle describe the later ones.
 """
 
 from __future__ import annotations
@@ -28,6 +30,7 @@ CONVERGING = ("site", "upgrade", "restore", "rotate_ca", "rotate_keys", "rotate_
 CHANGING_KEYS = ("restore", "rotate_ca", "rotate_keys", "rotate_all")
 PRUNING = ("site", "upgrade")
 """The others warn of add-ons that differ from the inventory, and leave them to these."""
+IGNORING_MAINTENANCE = ("restore", "reset")
 REMOTE = "the remote"
 UPGRADE_IS_UNFINISHED = "is unfinished, so the hosts that stay were left as they are"
 NO_SPACE = "No space left on device"
@@ -127,6 +130,7 @@ class Oracle:
         self._has_asked = False
         self._trial_request = ""
         self._rebooted: set[str] = set()
+        self._out: set[str] = set()
         self._known_objects: dict[str, set[str]] = {}
 
     def judge(self, step: Step, outcome: Outcome, before: View, after: View) -> list[Violation]:
@@ -150,6 +154,7 @@ class Oracle:
             self._addons,
             self._trial,
             self._window,
+            self._maintenance,
         )
         found = [Violation(number, text) for number, check in enumerate(checks, start=1) for text in check(run)]
         self._remember(run)
@@ -206,7 +211,18 @@ class Oracle:
         elif not run.before.ready:
             self._dropped = {item: step for item, step in self._dropped.items() if not item.startswith(keys.TOKEN)}
 
+    def _follow_maintenance(self, run: Run) -> None:
+        """A run that takes out a host which is down ends with exit code 4. One that is killed has promised nothing."""
+        step = run.step
+        if run.is_preview or step.verb not in ("maintenance", "remove"):
+            return
+        if run.outcome.code == 0:
+            self._out -= step.names("maintenance_bring_back", "remove_hosts")
+        if run.outcome.code == 0 or (run.outcome.code == 4 and "is recorded as out" in run.outcome.output):
+            self._out |= step.names("maintenance_take_out")
+
     def _remember(self, run: Run) -> None:
+        self._follow_maintenance(run)
         before, after = (self._trusted_by_masters(one) for one in (run.before, run.after))
         self._taken_away |= before - after
         if run.has_converged and self._masters <= run.after.ready:
@@ -340,14 +356,14 @@ class Oracle:
             outcome.code != 0
             and not run.was_interrupted
             and not run.has_window_ended
-            and (self._can_finish(run) or "Nothing was changed" in outcome.output)
+            and ((self._can_finish(run) and not self._out & self._masters) or "Nothing was changed" in outcome.output)
         )
         changed = [*run.changed_hosts, *["pki"] * run.changed_pki, *[REMOTE] * (run.before.remote != run.after.remote)]
         if changed and is_refused:
             yield f"the run has changed {', '.join(changed)}, and has ended without any fault with {run.failure}"
         if changed and (run.is_preview or run.step.verb in ("status", "history", "diagnose")):
             yield f"a run that only reads has changed {', '.join(changed)}"
-        masters = run.after.listed(run.step.subject, "masters")
+        masters = run.after.listed(run.step.subject, "masters") - self._out
         if run.has_converged and not run.is_limited and (waiting := sorted(masters - run.after.ready - run.leaving)):
             yield f"the exit code is 0, but the API server of {', '.join(waiting)} is not ready"
 
@@ -426,6 +442,28 @@ class Oracle:
             self._rebooted.update(run.outcome.rebooted)
         elif run.outcome.code == 0 or not last:
             self._rebooted = set()
+
+    def _maintenance(self, run: Run) -> Iterator[str]:
+        """12. No run changes or replaces a host that is out for maintenance. It counts as down, also while it runs."""
+        if run.step.verb in IGNORING_MAINTENANCE:
+            return
+        out = self._out - run.leaving - run.step.names("maintenance_take_out", "maintenance_bring_back")
+        if changed := sorted(name for name in out & set(run.changed_hosts) if _differs_beyond_records(run, name)):
+            yield f"the run has changed {', '.join(changed)}, which is out for maintenance"
+        if not (masters_out := ", ".join(sorted(out & self._masters))):
+            return
+        for outage in run.outcome.outages:
+            if taken := sorted(outage.taken - out):
+                yield f"the run took the {outage.kind} of {', '.join(taken)} down while {masters_out} was out"
+        if run.outcome.code == 0 and (second := run.step.names("maintenance_take_out") & self._masters):
+            yield f"{min(second)} may be shut down, although {masters_out} is out"
+        if run.step.verb == "heal" and any(name.startswith("s") for name in run.changed_hosts):
+            yield f"a spare has become a member while {masters_out} was out"
+
+
+def _differs_beyond_records(run: Run, name: str) -> bool:
+    """The records go to each master that grants the lock."""
+    return run.before.up[name].setup != run.after.up[name].setup
 
 
 def _changed(outcome: Outcome) -> list[str]:

@@ -151,10 +151,8 @@ def _seen(host: Host) -> view.Host:
     files = {path: text for path, text in host.state["contents"].items() if path in view.PATHS}
     if host.path(view.RECORDS).exists():
         files[view.RECORDS] = host.path(view.RECORDS).read_text()
-    state = json.dumps(
-        [files, *(host.state[part] for part in ("artifacts", "certificates", "components", "data", "files"))],
-        sort_keys=True,
-    )
+    parts = [host.state[part] for part in ("artifacts", "certificates", "components", "data", "files")]
+    state = json.dumps([files, *parts], sort_keys=True)
     is_updated = host.versions().get("runc", "").endswith(f".{update.PATCH}")
     return view.Host(
         files,
@@ -164,6 +162,7 @@ def _seen(host: Host) -> view.Host:
         is_updated,
         tuple(host.config_maps(view.ADDON)),
         _read_api_server(host),
+        hashlib.sha256(json.dumps(parts, sort_keys=True).encode()).hexdigest(),
     )
 
 

@@ -59,7 +59,9 @@ class _Writer:
         )
         # The hosts of the lab have the binaries of one version, and the probe knows neither reboots nor spares.
         played = (
-            () if real else (self.upgrade, self.trial, self.update, self.reboot, self.heal, self.addon, self.window)
+            ()
+            if real
+            else (self.upgrade, self.trial, self.update, self.reboot, self.heal, self.addon, self.window, self.maintain)
         )
         for _episode in range(self._one(3, 4)):
             self._one(*episodes, self.reset, *played)()
@@ -193,6 +195,24 @@ class _Writer:
             self._maybe_killed(who, "reboot reboot_all=true", host)
         else:
             self._say(f"{host}: stop; {who}: reboot reboot_all=true{self._limit()}; {host}: start")
+
+    def maintain(self) -> None:
+        host = self._one(*self._masters, "w1")
+        self._maybe_killed(self._who(), f"maintenance maintenance_take_out={host}", host)
+        fault = self._one("stop", "", "stop")
+        self._say(f"{host}: {fault}" if fault else "")
+        who = self._who()
+        other = self._one(*reversed(self._masters))
+        commands = ("heal", "reboot reboot_all=true", f"maintenance maintenance_take_out={other}", "site")
+        command = self._one(self._command(), *commands)
+        if command == "heal":
+            self._say(f"{who}: add s1")
+        elif command == "site":
+            self._say(f"{who}: set {self._setting()}")
+        self._say(f"{who}: {command}; {host}: start")
+        if len(self._masters) >= 3 and self._one(True, False):
+            self._say(f"{host}: empty")
+        self._maybe_killed(self._who(), f"maintenance maintenance_bring_back={host}", host)
 
     def heal(self) -> None:
         if len(self._masters) < 3:

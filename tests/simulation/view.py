@@ -40,6 +40,7 @@ class Host:
         is_updated: whether it has the runc of the newer collection.
         objects: the ConfigMaps of ADDON that its API server has. Only played hosts show them.
         api_server: the minor version of its binary, and the one that it behaves as. Only played hosts show them.
+        setup: like state, but without the records. Only played hosts show it.
     """
 
     files: Mapping[str, str]
@@ -49,6 +50,7 @@ class Host:
     is_updated: bool = False
     objects: tuple[str, ...] = ()
     api_server: tuple[str, str] | None = None
+    setup: str = ""
 
 
 @dataclasses.dataclass(frozen=True)

@@ -7,8 +7,9 @@ import dataclasses
 import pytest
 
 from tests.cluster.hosts import run_command
+from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook, smoke_test_results
-from tests.cluster.power import PowerSupply
+from tests.cluster.power import shut_down
 from tests.manual.reader import blocks
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
@@ -25,12 +26,13 @@ def test_host_keeps_its_node_and_the_volume_its_data(name, hosts, api, reader, n
     notebook.write(f"before-{name}")
     lines = notebook.read()
 
-    reader.follow("debian-drain")
+    reader.follow("debian-take-out")
     [packages] = blocks("debian-packages")
     run_command(hosts[name], "echo %s > /etc/apt/apt.conf.d/answers", ANSWERS)
     run_command(hosts[name], "DEBIAN_FRONTEND=noninteractive sh -e -c %s </dev/null", packages.text)
-    with PowerSupply([name]):
-        reader.follow("debian-reboot")
+    shut_down(hosts[name], name)
+    run_lab_command("start", name)
+    reader.follow("debian-bring-back")
 
     after = api.get(f"/api/v1/nodes/{name}")
     assert after["status"]["nodeInfo"]["osImage"].startswith("Debian GNU/Linux 13")

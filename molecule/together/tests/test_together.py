@@ -37,10 +37,12 @@ from tests.cluster.playbook import (
     smoke_test_results,
 )
 from tests.cluster.pools import Pools
+from tests.cluster.power import shut_down
 from tests.cluster.probe import Probe
 from tests.cluster.secrets import TEST_SECRET, search_files, search_patterns
 from tests.cluster.ssh import pipe_file
 from tests.cluster.stolen_token import Machine, Target
+from tests.cluster.wait import wait_until
 from tests.cluster.window import WINDOW_ENDED, write_window
 
 MASTERS = ["m1", "m2", "m3"]
@@ -250,6 +252,46 @@ def test_upgrade_leaves_the_pool_to_the_next_window(cloud, tmp_path):
     node = pools.nodes()[MACHINE]
     assert _model.get_annotation(node, _model.REVISION) != revision
     assert not node["spec"].get("unschedulable")
+
+
+def read_findings(folder):
+    """The check and the hosts of each finding of status. The cluster has no backup yet."""
+    assert_ok(run_playbook("status", "-e", "status_wait=120", inventory=folder))
+    findings = json.loads((folder / "status/status.json").read_text(encoding="utf-8"))["findings"]
+    return [(finding["check"], finding["hosts"]) for finding in findings if finding["category"] != "backups"]
+
+
+def test_master_with_the_virtual_address_comes_back_from_maintenance_with_an_empty_disk(
+    hosts, available, etcdctl, eventsctl, tmp_path
+):
+    """A checkout from before brings it back."""
+    api = first_api()
+    [master] = [name for name in MASTERS if f" {api.host}/" in run_command(hosts[name], "ip -oneline address")]
+    other_checkout = shutil.copytree(FIRST_CONTROL_NODE, tmp_path / "checkout")
+    with available(api):
+        run(FIRST_CONTROL_NODE, "maintenance", "-e", f"maintenance_take_out={master}")
+        shut_down(hosts[master], master)
+        assert read_findings(FIRST_CONTROL_NODE) == [("maintenance", [master])]
+        assert_unchanged(run(FIRST_CONTROL_NODE, "site"))
+        run_lab_command("replace", master)
+        run(other_checkout, "maintenance", "-e", f"maintenance_bring_back={master}")
+    assert [member_roles(client, master) for client in (etcdctl, eventsctl)] == [all_voters(MASTERS)] * 2
+    assert not api.get(f"/api/v1/nodes/{master}")["spec"].get("unschedulable")
+    assert read_findings(FIRST_CONTROL_NODE) == []
+
+
+def test_worker_is_off_for_maintenance(hosts):
+    api = first_api()
+    run(FIRST_CONTROL_NODE, "maintenance", "-e", f"maintenance_take_out={WORKER}")
+    shut_down(hosts[WORKER], WORKER)
+    wait_until("a NotReady node", lambda: WORKER not in ready_nodes(api), within=120, every=1)
+    assert read_findings(FIRST_CONTROL_NODE) == [("maintenance", [WORKER])]
+    assert_unchanged(run(FIRST_CONTROL_NODE, "site"))
+    run_lab_command("start", WORKER)
+    run(FIRST_CONTROL_NODE, "maintenance", "-e", f"maintenance_bring_back={WORKER}")
+    assert WORKER in ready_nodes(api)
+    assert not api.get(f"/api/v1/nodes/{WORKER}")["spec"].get("unschedulable")
+    assert_unchanged(run(FIRST_CONTROL_NODE, "site"))
 
 
 def test_backup_passes_the_drill(hosts):

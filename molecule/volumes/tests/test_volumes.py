@@ -191,12 +191,12 @@ def test_volumes_move_to_a_larger_disk(reader, database, login):
     database.create_table()
     with database.writing():
         mover = dataclasses.replace(reader, real={"ssh root@192.0.2.22": login["w2"]})
-        copy, uncordon = blocks("larger-disk")
+        copy, bring_back = blocks("larger-disk")
         reader.type(f"{login['w2']} 'mkdir /mnt/new'")
         assert mover.do(copy).output.endswith("copied\n")
     volumes = "/var/lib/local-path"
     reader.type(f"{login['w2']} 'mv {volumes} {volumes}.old && mkdir {volumes} && mount --bind /mnt/new {volumes}'")
-    mover.do(uncordon)
+    mover.do(bring_back)
     reader.type("kubectl rollout status statefulset/database --namespace=shop --timeout=5m")
     assert database.count_rows() >= database.find_last_acknowledged()
 

@@ -73,6 +73,7 @@ class MajorityView:
         unhealthy: voters that answer, but do not serve linearizable reads.
         answered: voters that the control node has asked on their own hosts.
         cluster: the ID of the cluster.
+        in_maintenance: members that are out for maintenance. They count as neither dead nor unhealthy.
     """
 
     problem: str = ""
@@ -82,6 +83,7 @@ class MajorityView:
     unhealthy: tuple[str, ...] = ()
     answered: tuple[str, ...] = ()
     cluster: str = ""
+    in_maintenance: tuple[str, ...] = ()
 
     def compute_machine_key(self, name: str) -> str:
         """Compute the key that identifies the machine which replaces a member.
@@ -260,6 +262,16 @@ def _merge_entries(member_lists: Sequence[Mapping[str, MemberEntry]]) -> dict[st
             cause=next((entry.cause for entry in entries if entry.cause), ""),
         )
     return merged
+
+
+def set_aside(cluster: MajorityView, in_maintenance: Collection[str]) -> MajorityView:
+    """Return the state in which nothing is wrong with the members that are out for maintenance."""
+    return dataclasses.replace(
+        cluster,
+        dead=tuple(name for name in cluster.dead if name not in in_maintenance),
+        unhealthy=tuple(name for name in cluster.unhealthy if name not in in_maintenance),
+        in_maintenance=tuple(sorted(in_maintenance)),
+    )
 
 
 def update_memory(
@@ -488,7 +500,8 @@ def _is_voter(cluster: MajorityView, name: str) -> bool:
 
 def _summarize_health(cluster: MajorityView) -> str:
     voters = sorted(name for name, entry in cluster.entries.items() if entry.voter)
-    summary = f"All voters ({', '.join(voters)}) answer"
+    asked = [name for name in voters if name not in cluster.in_maintenance]
+    summary = f"{'All' if asked == voters else 'The'} voters ({', '.join(asked)}) answer"
     if cluster.unhealthy:
         return f"{summary}, but {_join_names(cluster.unhealthy)} not through the quorum. Check the etcd journal there."
     return f"{summary}."

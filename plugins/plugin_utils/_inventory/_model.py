@@ -43,6 +43,7 @@ class Inventory:
         host_defaults: defaults of the other variables.
         replacements: members of etcd that were replaced by spares.
         expulsions: expelled hosts, which API servers refuse.
+        maintenance: since when each host is out for maintenance.
         found_addresses: addresses that runs have found on hosts, because the inventory does not have them.
         image_digests: the digests of images in the checksum file, by package and version.
         scale: what the cluster has been laid out for so far.
@@ -61,6 +62,7 @@ class Inventory:
     replacements: Sequence[_replacement.Replacement] = ()
     expulsions: Sequence[_expulsion.Expulsion] = ()
     host_defaults: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    maintenance: Mapping[str, str] = dataclasses.field(default_factory=dict)
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)
     image_digests: Mapping[tuple[str, str], str] = dataclasses.field(default_factory=dict)
     scale: _scale.ScaleRecord = dataclasses.field(default_factory=_scale.ScaleRecord)

@@ -206,6 +206,7 @@ def build_topology(
         etcd_spares=list(inventory.etcd_spares),
         etcd_replaced=dict(inventory.etcd_replaced),
         expelled={expulsion.host: str(expulsion) for expulsion in inventory.expulsions},
+        maintenance={host: since for host, since in sorted(inventory.maintenance.items()) if host in hosts},
         has_found_addresses=bool(inventory.found_addresses),
         masters=list(masters),
         workers=list(inventory.workers),

@@ -86,13 +86,24 @@ class LockDirectory:
         except FileNotFoundError:
             return 0
 
-    def mark_offer_seen(self, host: str, offer_time: int) -> None:
-        self._write(f"{_claim.hash_host_name(host)}.saw", {"time": offer_time})
+    def mark_offer_seen(self, host: str, offer_time: int, *, is_stored: bool = False) -> None:
+        self._write(f"{_claim.hash_host_name(host)}.saw", {"time": offer_time, "is_stored": is_stored})
 
     def has_seen_offer(self, host: str) -> bool:
         """Return whether the renewer of a host has dealt with the latest offer."""
         seen = self._read(f"{_claim.hash_host_name(host)}.saw")
         return seen.get("time") == self.read_offer_time()
+
+    def has_stored_offer(self, host: str) -> bool:
+        """Return whether a host has the records of the latest offer."""
+        seen = self._read(f"{_claim.hash_host_name(host)}.saw")
+        return seen.get("time") == self.read_offer_time() and bool(seen["is_stored"])
+
+    def is_offer_safe(self) -> bool:
+        """Return whether most hosts have the latest offer, or all that answer. A run reads the records of as many."""
+        hosts = self.read_hosts()
+        storing = {host for host in hosts if self.has_stored_offer(host)}
+        return 2 * len(storing) > len(hosts) or (bool(storing) and storing.issuperset(self.find_held_hosts()))
 
     def save_answer(self, host: str, answer: _claim.Answer, *, asked_at: float) -> None:
         """Store the answer of a host. A lost connection does not end an earlier grant, but another holder does."""

@@ -126,7 +126,12 @@ class LockRenewer:
             self._offer_time = 0
         with contextlib.suppress(OSError):  # The run may have ended meanwhile.
             self._directory.save_answer(self._host, answer, asked_at=asked_at)
-            self._directory.mark_offer_seen(self._host, self._offer_time)
+            self._mark_offer_seen(is_pending=document not in ("", self._host_document))
+
+    def _mark_offer_seen(self, *, is_pending: bool) -> None:
+        keeps_foreign_records = self._host_document is None
+        is_stored = not is_pending and not keeps_foreign_records
+        self._directory.mark_offer_seen(self._host, self._offer_time, is_stored=is_stored)
 
     def _take_offer(self) -> str:
         """Read the latest offer. Return the document to send, or an empty text if the host is to keep its own."""
@@ -150,7 +155,7 @@ class LockRenewer:
                 if self._take_offer():
                     return True
                 with contextlib.suppress(OSError):
-                    self._directory.mark_offer_seen(self._host, self._offer_time)
+                    self._mark_offer_seen(is_pending=False)
             if time.monotonic() - checked_at >= PROCESS_POLL_SECONDS:
                 checked_at = time.monotonic()
                 if not _run_lock.is_running(process, start_time=start_time):

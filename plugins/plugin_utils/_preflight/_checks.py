@@ -13,6 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
     _adopted,
     _fitness,
     _immutable,
+    _maintenance_findings,
     _moved_hosts,
     _network_findings,
     _new_versions,
@@ -52,6 +53,7 @@ CHECKS: tuple[Check, ...] = (
     _adopted.check_pinned_versions,
     _new_versions.check,
     _trial_findings.check,
+    _maintenance_findings.check,
     _upgrade.check,
 )
 

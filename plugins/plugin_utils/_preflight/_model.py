@@ -69,6 +69,7 @@ class PreflightFacts:
         upgrades: whether it is the playbook upgrade.
         version_change: None if all hosts run the wanted versions.
         witnesses: the files with fixed settings of each master that the run has asked, also outside its limit.
+        in_maintenance: the hosts that the run leaves alone, each with the time since when it is out.
     """
 
     topology: Topology
@@ -79,6 +80,7 @@ class PreflightFacts:
     applies_inventory: bool = False
     upgrades: bool = False
     witnesses: Mapping[str, Mapping[str, str]] = dataclasses.field(default_factory=dict)
+    in_maintenance: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
 Check = Callable[[PreflightFacts], Iterable[PreflightFinding]]

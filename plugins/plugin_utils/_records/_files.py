@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _addresses,
     _expulsion,
+    _maintenance,
     _record,
     _replacement,
     _tokens,
@@ -27,7 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
 
 PARSERS: Mapping[str, Callable[[str], object]] = {
     _revision.PINS: lambda text: _pins.parse_lock(text, _revision.PINS),
-    **{kind.FILE: kind.parse for kind in (_addresses, _expulsion, _replacement, _tokens, _versions)},
+    **{kind.FILE: kind.parse for kind in (_addresses, _expulsion, _maintenance, _replacement, _tokens, _versions)},
 }
 
 

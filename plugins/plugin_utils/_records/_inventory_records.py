@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and prunes the records of replaced members, expelled hosts and addresses.
+"""Private to quorate.kubernetes: reads and prunes the records about the hosts of the inventory.
 
 Each C(with_) function returns a copy of the inventory, and the problems that kept it from reading the record.
 """
@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _addresses,
     _expulsion,
+    _maintenance,
     _record,
     _replacement,
 )
@@ -91,6 +92,21 @@ def add_expulsions(expulsions: Iterable[_expulsion.Expulsion], *, directory: str
     lines = _files.read(directory, _expulsion.FILE).splitlines()
     lines.extend(str(expulsion) for expulsion in expulsions)
     _files.write(directory, _expulsion.FILE, "".join(f"{line}\n" for line in lines))
+
+
+def with_maintenance(inventory: Inventory, *, directory: str) -> tuple[Inventory, list[Problem]]:
+    """Add the hosts that are out for maintenance to the inventory."""
+    try:
+        recorded = read_maintenance(directory)
+    except (_local.LocalError, _record.RecordError) as error:
+        remedy = f"Correct the file, or delete it. The next run then takes the copy of the cluster: {directory}"
+        return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
+    return dataclasses.replace(inventory, maintenance=recorded), []
+
+
+def read_maintenance(directory: str) -> dict[str, str]:
+    """Return since when each recorded host is out, also if the inventory lacks it."""
+    return _maintenance.parse(_files.read(directory, _maintenance.FILE))
 
 
 def with_addresses(

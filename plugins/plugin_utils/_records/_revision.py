@@ -18,6 +18,7 @@ from typing import NamedTuple
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _addresses,
     _expulsion,
+    _maintenance,
     _replacement,
     _tokens,
     _versions,
@@ -29,6 +30,7 @@ SUBJECTS: Mapping[str, Callable[[list[str]], list[str]]] = {
     PINS: lambda words: words[1:],
     _addresses.FILE: lambda words: words[:1],
     _expulsion.FILE: lambda words: words[:4],
+    _maintenance.FILE: lambda words: words[:1],
     _replacement.FILE: lambda words: words,
     _tokens.FILE: lambda words: words[:1],
     _versions.FILE: lambda words: words[:1],

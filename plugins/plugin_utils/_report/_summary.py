@@ -79,6 +79,7 @@ class Run:
         has_stopped: whether no host has come to the end of the run.
         contact_problems: why the run could not work on some of these hosts.
         outside: the hosts outside of the limit.
+        in_maintenance: a sentence for each host that the run has left alone, because it is out.
         has_hooks: whether the inventory has hooks.
         done: what the playbook has to say.
         applications: the lines about those that were or are down.
@@ -96,6 +97,7 @@ class Run:
     has_stopped: bool = False
     contact_problems: Mapping[str, ContactProblem] = dataclasses.field(default_factory=dict)
     outside: Collection[str] = ()
+    in_maintenance: Sequence[str] = ()
     has_hooks: bool = False
     done: Sequence[str] = ()
     applications: Sequence[str] = ()
@@ -144,6 +146,7 @@ def format_summary(run: Run) -> list[str]:
         lines.append(f"Unreachable or failed: {show_hosts(run.lost, most=SHOWN_ABSENT)}")
     if run.outside:
         lines.append(f"Outside of the limit: {show_hosts(run.outside)}")
+    lines.extend(f"Left alone: {line}." for line in run.in_maintenance[:SHOWN_LINES])
     lines.extend(run.postponed)
     lines.extend(_contact.format_report(run.contact_problems))
     return lines + _run_report.format_next_steps(run.then)
@@ -157,7 +160,7 @@ def _format_heading(run: Run, *, has_changes: bool) -> str:
     if run.has_stopped:
         return "The run has stopped without changes."
     heading = "No changes are needed" if run.is_check else "No changes"
-    if run.left_out or run.lost or run.outside:
+    if run.left_out or run.lost or run.outside or run.in_maintenance:
         heading += " on the hosts that the run has compared"
     return f"{heading}."
 

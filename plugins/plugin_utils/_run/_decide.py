@@ -24,7 +24,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import (
+    Host,
+    Topology,
+    get_maintenance,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections import _paths
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._bootstrap_plan import BOOTSTRAP
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, LEAVING, LEAVING_ETCD
@@ -60,32 +64,51 @@ def group_hosts(
 ) -> _model.ClusterHosts:
     """Sort the hosts of the topology into the lists that plays need before any host is observed."""
     essential_hosts = {*topology["masters"], *topology["etcd"], *topology["etcd_spares"]}
-    only_workers = [name for name in topology["nodes"] if name not in essential_hosts]
     lock = _merge_hosts(topology["masters"], topology["etcd"])
+    in_maintenance = select_in_maintenance(topology, playbook)
+    taking_part = set(topology["in_use"]).difference(in_maintenance)
+    if maintained := playbook.takes_out or playbook.brings_back:
+        taking_part.intersection_update([*lock, maintained])
+
+    def select(hosts: Iterable[str]) -> list[str]:
+        return [name for name in hosts if name in taking_part]
+
+    hosts = select(topology["in_use"])
+    masters = select(topology["masters"])
+    nodes = select(topology["nodes"])
+    only_workers = [name for name in nodes if name not in essential_hosts]
     inventory_groups = [groups.get(name, ()) for name in GROUPS]
     return _model.ClusterHosts(
         playbook=playbook,
         only_workers=only_workers,
         lock=lock,
-        witnesses=[*lock, *only_workers[:ASKED_WORKERS]],
+        witnesses=_merge_hosts(select(lock), lock, only_workers[:ASKED_WORKERS]),
         may_leave_out=len(only_workers) // LEFT_OUT_SHARE if playbook.leaves_out else 0,
-        hosts=list(topology["in_use"]),
-        with_remote=list(topology["in_use"]) if topology.get("remote") else [],
-        etcd=list(topology["etcd"]),
-        masters=list(topology["masters"]),
-        nodes=list(topology["nodes"]),
+        hosts=hosts,
+        with_remote=hosts if topology.get("remote") else [],
+        etcd=select(topology["etcd"]),
+        masters=masters,
+        nodes=nodes,
         inventory=_merge_hosts(*inventory_groups),
+        in_maintenance=in_maintenance,
         leaving=list(groups.get(LEAVING, ())),
         leaving_etcd=list(groups.get(LEAVING_ETCD, ())),
         hooks=list(topology["hooks"]),
-        cloud_masters=list(topology["masters"]) if topology["has_cloud_provider"] else [],
-        cloud_nodes=list(topology["nodes"]) if topology["has_cloud_provider"] else [],
-        own_network_masters=list(topology["masters"]) if topology["network"]["is_own"] else [],
-        own_network_nodes=list(topology["nodes"]) if topology["network"]["is_own"] else [],
+        cloud_masters=masters if topology["has_cloud_provider"] else [],
+        cloud_nodes=nodes if topology["has_cloud_provider"] else [],
+        own_network_masters=masters if topology["network"]["is_own"] else [],
+        own_network_nodes=nodes if topology["network"]["is_own"] else [],
         has_network_addon=bool(topology["network"]["addons"]),
         has_network_in_etcd=topology["network"]["store"] == "etcd",
         has_window=playbook.fits_window and topology["has_window"],
     )
+
+
+def select_in_maintenance(topology: Topology, playbook: _model.Playbook) -> list[str]:
+    """Return the hosts that a playbook leaves alone, because they are out for maintenance."""
+    if playbook.ignores_maintenance:
+        return []
+    return [name for name in get_maintenance(topology) if name not in (playbook.takes_out, playbook.brings_back)]
 
 
 def select_left_out(failed: Sequence[str], *, only_workers: Collection[str], most: int) -> list[str]:
@@ -127,7 +150,11 @@ def has_finished_reboot(observation: Observation) -> bool:
 
 
 def survey_hosts(
-    topology: Topology, observations: Mapping[str, Observation], *, connected: Collection[str] = ()
+    topology: Topology,
+    observations: Mapping[str, Observation],
+    *,
+    connected: Collection[str] = (),
+    in_maintenance: Collection[str] = (),
 ) -> _model.Survey:
     """Sort the hosts by what their observations show. C(connected) are masters outside of the limit that have answered.
 
@@ -137,6 +164,7 @@ def survey_hosts(
     members = [name for name in topology["etcd"] if name in observations]
     nodes = [name for name in topology["nodes"] if name in observations]
     with_quorum = [name for name in members if has_quorum(observations[name])]
+    reachable = {*observations, *connected}.difference(in_maintenance)
 
     wanted_versions = _upgrade.add_trial_versions(topology["versions"], topology)
     other_version = []
@@ -161,8 +189,8 @@ def survey_hosts(
         nodes_to_compare=nodes,
         maybe_unchanged=maybe_unchanged,
         absent_masters=[name for name in topology["masters"] if name not in observations],
-        masters=[name for name in topology["masters"] if name in observations or name in connected],
-        etcd=_merge_hosts(with_quorum, topology["etcd"]),
+        masters=[name for name in topology["masters"] if name in reachable],
+        etcd=[name for name in _merge_hosts(with_quorum, topology["etcd"]) if name not in in_maintenance],
         with_quorum=with_quorum,
         other_version=other_version,
         change_trust=[name for name, observation in observations.items() if observation.get("trusts_other_cas")],
@@ -174,7 +202,7 @@ def survey_hosts(
         abilities=_network_findings.find_common_abilities(topology, observations) if topology.get("is_new") else [],
     )
     survey = _add_events_etcd(survey, topology, observations)
-    survey = _add_pools(survey, topology, observations)
+    survey = _add_pools(survey, topology, observations, in_maintenance=in_maintenance)
     return _add_own_network(survey, topology, observations)
 
 
@@ -193,7 +221,13 @@ def _add_events_etcd(
     return dataclasses.replace(survey, with_events=to_remove, running_events=[], former_events=former)
 
 
-def _add_pools(survey: _model.Survey, topology: Topology, observations: Mapping[str, Observation]) -> _model.Survey:
+def _add_pools(
+    survey: _model.Survey,
+    topology: Topology,
+    observations: Mapping[str, Observation],
+    *,
+    in_maintenance: Collection[str],
+) -> _model.Survey:
     """Add the pools that have left the inventory, and choose the masters from which the run manages pools."""
     masters = list(survey.masters_to_compare)
     recorded_pools: set[str] = set()
@@ -202,12 +236,12 @@ def _add_pools(survey: _model.Survey, topology: Topology, observations: Mapping[
 
     pool_master = []
     # With an absent master, new machines could get a kubelet that is newer than an API server, or the address of a
-    # master that does not run yet.
-    if topology["pools"] and not survey.absent_masters:
+    # master that does not run yet. One that is out for maintenance has run, and no version changes meanwhile.
+    if topology["pools"] and set(survey.absent_masters).issubset(in_maintenance):
         pool_master = masters[:1]
     any_pool_master = []
     if recorded_pools or topology["pools"]:
-        serving_masters = [name for name in masters if _serves_api(observations[name])]
+        serving_masters = [name for name in masters if serves_api(observations[name])]
         any_pool_master = (serving_masters or masters)[:1]
     former_pools = sorted(recorded_pools.difference(topology["pools"]))
     return dataclasses.replace(
@@ -257,7 +291,7 @@ def without_unchanged_parts(survey: _model.Survey, differing: Mapping[str, Colle
     return without_unchanged(dataclasses.replace(survey, **fields), unchanged)
 
 
-def _serves_api(observation: Observation) -> bool:
+def serves_api(observation: Observation) -> bool:
     server = observation["components"].get(_rollout_plan.API_SERVER)
     return bool(server and server.get("unit", {}).get("active") == "active")
 
@@ -402,6 +436,7 @@ def plan_healing(
 
     C(action) is the decision of the module etcd_healing. A preview ends where it would need a new machine.
     """
+    unreachable = {*unreachable, *get_maintenance(topology)}
     members = [name for name in topology["etcd"] if name not in unreachable]
     if action == "cancel":
         return _model.Healing(ask_again=members)

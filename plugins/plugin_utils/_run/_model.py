@@ -35,6 +35,11 @@ class Playbook:
     keeps_etcd: bool = False  # whether the members of etcd stay as they are
     replaces_etcd: bool = False  # whether it replaces their data
     changes_passphrases: bool = False  # whether rotate_former_passphrases also open keys and archives
+    ignores_maintenance: bool = False  # whether it treats a host that is out for maintenance like any other
+    needs_all_hosts: bool = False  # whether it is refused while a host is out for maintenance
+    needs_all_members: bool = False  # likewise, while a member of etcd is
+    takes_out: str = ""  # the host that it takes out for maintenance
+    brings_back: str = ""  # the host whose maintenance it ends
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,6 +47,7 @@ class ClusterHosts:
     """The hosts by their kind.
 
     They differ from the groups of the inventory if a spare has replaced a member, and while hosts are removed.
+    Only C(lock), C(witnesses) and C(inventory) have the hosts of C(in_maintenance).
     """
 
     playbook: Playbook = Playbook()
@@ -56,6 +62,7 @@ class ClusterHosts:
     may_leave_out: int = 0  # so many workers may fail without stopping the run
     inventory: Hosts = ()  # also unused spares and replaced members
     with_remote: Hosts = ()  # the same as hosts, if the cluster has backup storage
+    in_maintenance: Hosts = ()  # the run leaves them alone, because they are out for maintenance
     leaving: Hosts = ()
     leaving_etcd: Hosts = ()  # only their member of etcd leaves
     hooks: Sequence[str] = ()  # names of the hooks that the inventory has
@@ -238,6 +245,17 @@ class Removal:
 
 
 @dataclasses.dataclass(frozen=True)
+class Maintenance:
+    """The host that the playbook maintenance works on, in each list that applies to it."""
+
+    take_out: Hosts = ()  # only if it has answered
+    record_out: Hosts = ()  # the same, or else another host in its place
+    bring_back: Hosts = ()
+    uncordon: Hosts = ()
+    applies_inventory: bool = False  # whether it goes through the stages of site before it is back
+
+
+@dataclasses.dataclass(frozen=True)
 class Diagnosis:
     """The hosts that the playbook diagnose asks after it has observed all."""
 
@@ -274,6 +292,7 @@ class Plan:
     replacement: Replacement = Replacement()
     rejoin: Rejoin = Rejoin()
     removal: Removal = Removal()
+    maintenance: Maintenance = Maintenance()
     diagnosis: Diagnosis = Diagnosis()
     preview: Preview = dataclasses.field(default_factory=Preview)
     decided: Sequence[str] = ()  # names of the parts that are decided
@@ -293,6 +312,7 @@ def parse(data: Mapping[str, Any]) -> Plan:
         replacement=Replacement(**data["replacement"]),
         rejoin=Rejoin(**data["rejoin"]),
         removal=Removal(**data["removal"]),
+        maintenance=Maintenance(**data["maintenance"]),
         diagnosis=Diagnosis(**data["diagnosis"]),
         preview=_parse_preview(data["preview"]),
         decided=data["decided"],

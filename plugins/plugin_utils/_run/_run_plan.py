@@ -126,9 +126,9 @@ def find_missing_hosts(variables: Mapping[str, Any]) -> set[str]:
 
 
 def list_observed_hosts(variables: Mapping[str, Any]) -> set[str]:
-    """Return the hosts of the cluster, or none if the playbook has observed none."""
+    """Return the hosts of the cluster that the playbook works on, or none if it has observed none."""
     topology = _cluster_topology.find_topology(variables)
-    return set(topology["in_use"] if topology and _new_hosts.are_known() else ())
+    return set(load_data()["cluster"]["hosts"] if topology and _new_hosts.are_known() else ())
 
 
 def has_stopped(variables: Mapping[str, Any]) -> bool:

@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _hosts,
     _inventory_drift,
     _latency,
+    _maintenance_findings,
     _nodes,
     _pod_network,
     _processes,
@@ -50,6 +51,12 @@ class Check:
 
 
 CHECKS = (
+    Check(
+        "maintenance",
+        "Is no host out for maintenance?",
+        _maintenance_findings.check_maintenance,
+        "When the work is done, run `maintenance` with `maintenance_bring_back`.",
+    ),
     Check(
         "hosts", "Can each host be observed?", _hosts.check_observed, "Start the host, or repair SSH and Python on it."
     ),

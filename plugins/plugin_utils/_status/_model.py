@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_ob
 from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology, get_maintenance
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._timers import Timers
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _finding
@@ -343,9 +343,10 @@ class ClusterFacts:
     def get_broken_hosts(self, *categories: str) -> set[str]:
         """Return the hosts that earlier checks have found broken in these categories.
 
-        Later checks skip them, so that a problem is reported once, with its cause.
+        Later checks skip them, so that a problem is reported once, with its cause. A host that is out for maintenance
+        counts in each category.
         """
-        hosts: set[str] = set()
+        hosts = set(get_maintenance(self.topology))
         for category in categories:
             hosts.update(self.broken.get(category, ()))
         return hosts

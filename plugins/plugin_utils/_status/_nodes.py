@@ -13,6 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import t
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import get_maintenance
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
@@ -144,7 +145,8 @@ def _takes_pods(facts: ClusterFacts, name: str) -> bool:
 
 
 def _check_cordons(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[StatusFinding]:
-    cordoned = tuple(name for name, node in facts.api.nodes.items() if node.cordoned)
+    out = get_maintenance(facts.topology)
+    cordoned = tuple(name for name, node in facts.api.nodes.items() if node.cordoned and name not in out)
     if cordoned:
         most_urgent = min(cordoned, key=lambda name: (name not in blocking, name))
         what = f"{show_hosts(cordoned)} {conjugate_be(cordoned)} cordoned"

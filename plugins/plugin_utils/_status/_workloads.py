@@ -95,7 +95,7 @@ def _report_dns_pods(facts: ClusterFacts, group: Sequence[Symptom]) -> Iterator[
         yield StatusFinding(BROKEN, DNS, what, command, since=first.since)
         return
     # The queries come from a master, so they prove nothing if its network is broken.
-    if facts.get_broken_hosts(NETWORK).intersection(facts.topology["masters"]):
+    if set(facts.broken.get(NETWORK, ())).intersection(facts.topology["masters"]):
         return
     # A CNI of the user may forbid them.
     state = WARNING if facts.topology["network"]["is_own"] else _symptoms.get_state(first)

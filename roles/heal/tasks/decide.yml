@@ -5,6 +5,7 @@
     members: "{{ cluster_topology.etcd }}"
     spares: "{{ cluster_topology.etcd_spares }}"
     replaced: "{{ cluster_topology.etcd_replaced }}"
+    in_maintenance: "{{ cluster_topology.maintenance }}"
     version: "{{ cluster_topology.versions.etcd }}"
     views: "{{ __heal_views }}"
     events_views: "{{ __heal_events_views }}"

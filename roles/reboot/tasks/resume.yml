@@ -1,5 +1,5 @@
 ---
-- name: Wait until all components are ready after the reboot of an interrupted run
+- name: Wait until all components are ready after the boot
   quorate.kubernetes.components_info:
     required: true
     wait: "{{ reboot_timeout }}"

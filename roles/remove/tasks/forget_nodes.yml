@@ -22,3 +22,11 @@
         {{ __remove_regroup if __remove_members else '' }}
         {{ __remove_settle if cluster_topology.etcd_replaced else '' }}
     state: noted
+
+# Otherwise runs would leave a new host with the same name alone.
+- name: End the maintenance of the hosts that have left
+  quorate.kubernetes.maintenance_record:
+    hosts: "{{ __remove_hosts }}"
+    state: absent
+    # The end of the run stores it.
+    store: false

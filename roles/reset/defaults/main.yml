@@ -42,6 +42,7 @@ reset_control_node_paths:
   - "{{ cluster_topology.directory }}/cluster_versions.txt"
   - "{{ cluster_topology.directory }}/etcd_replaced.txt"
   - "{{ cluster_topology.directory }}/expelled_hosts.txt"
+  - "{{ cluster_topology.directory }}/hosts_in_maintenance.txt"
   - "{{ cluster_topology.directory }}/node_addresses.txt"
   - "{{ cluster_topology.directory }}/pool_tokens.txt"
   - "{{ cluster_topology.directory }}/.quorate-watch.json"

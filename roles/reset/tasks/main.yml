@@ -5,12 +5,14 @@
 # A step runs only if a host needs it.
 #
 #   STEP                                                                   HOSTS          TASK FILE                 MODULES
-#   Ask for confirmation, and check that the rest of the cluster survives  together       preflight.yml             nodes_info, host_reset, etcd_quorum,
-#                                                                                                                   etcd_info, api_servers_info, lineinfile
+#   Ask for confirmation, and check that the rest of the cluster survives  together       preflight.yml             nodes_info, host_reset, maintenance_check,
+#                                                                                                                   etcd_quorum, etcd_info, api_servers_info,
+#                                                                                                                   lineinfile
 #   Remove members from etcd, one at a time                                one at a time  leave_etcd.yml            etcd_member
 #   Reset the hosts                                                        together       reset_host.yml            host_reset
 #   Delete the nodes from the cluster that stays                           together       forget_node.yml           api_servers_info, node
-#   Back up the CAs on the control node                                    once           back_up_control_node.yml  local_backup
+#   End the maintenance of hosts, if the whole cluster is reset            once           end_maintenance.yml       maintenance_record
+#   Back up the CAs                                                        once           back_up_control_node.yml  local_backup
 #
 # `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
 

@@ -35,6 +35,13 @@
   # One answer for all hosts.
   run_once: true
 
+- name: Check that no master or member stops while another one is out for maintenance
+  quorate.kubernetes.maintenance_check:
+    stops: "{{ ansible_play_hosts_all }}"
+  when: __reset_staying_etcd | length > 0 and not reset_force | bool
+  # One answer for all hosts.
+  run_once: true
+
 - name: Check that the remaining etcd members keep quorum
   quorate.kubernetes.etcd_quorum:
     action: remove

@@ -8,4 +8,4 @@ __status_member: "{{ cluster_topology.etcd | select('in', __status_observed) | f
 __status_endpoints: "{{ cluster_topology.etcd_urls.values() | list }}"
 
 # The last report. All observed hosts have it, but localhost does not. Only one host is read, because each read copies its variables.
-__status_report: "{{ hostvars[cluster_topology.in_use | select('in', ansible_play_hosts) | first].status_found.report }}"
+__status_report: "{{ hostvars[lookup('quorate.kubernetes.plan', 'cluster.hosts') | select('in', ansible_play_hosts) | first].status_found.report }}"

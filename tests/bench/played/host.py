@@ -68,9 +68,9 @@ class Host(Server):
             "modules": True,
             "cgroup": 2,
             "swap": False,
-            "memory": 2**33,
+            "memory": state.get("memory_gib", 8) * 2**30,
             "memory_cgroup": True,
-            "memory_class": 8,
+            "memory_class": state.get("memory_gib", 8),
             "cpus": 4,
         }
         subnet = "10.{}.{}.0/24".format(*state["address"].split(".")[2:])

@@ -24,6 +24,7 @@ OPERATIONS = (
     "drill",
     "heal",
     "pin",
+    "maintenance",
     "reboot",
     "remove",
     "reset",

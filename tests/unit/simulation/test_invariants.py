@@ -47,6 +47,7 @@ def outage(down, taken):
 ROTATION = ("rotate_keys", OK, seen("new"))
 ROLLED_BACK = Outcome(2, interim_hosts=(("m1", seen("old").hosts["m1"]),))
 GOOD = ("backup", OK, seen("old", remote=backup("old", "old"), recorded=1))
+M2_OUT = ("maintenance maintenance_take_out=m2", OK, seen("old"))
 HISTORIES = {
     "dropped key returns": ([ROTATION, ("site", OK, seen("old"))], [1]),
     "dropped key returns until a rollback": ([ROTATION, ("site", ROLLED_BACK, seen("new"))], [1]),
@@ -65,6 +66,16 @@ HISTORIES = {
     "refused run changes a host": ([("site", FAILED, seen("new"))], [6]),
     "preview changes the remote": ([("site --check", OK, seen("old", remote=backup("old", "old")))], [6]),
     "killed run does not finish": ([("site killed=m1:1", KILLED, seen("old")), ("site", FAILED, seen("old"))], [7]),
+    "member stops while another is out": ([M2_OUT, ("site", outage(["m1"], ["m1"]), seen("old"))], [12]),
+    "second master is taken out": ([M2_OUT, ("maintenance maintenance_take_out=m3", OK, seen("old"))], [12]),
+    "member stops after the other is back": (
+        [
+            M2_OUT,
+            ("maintenance maintenance_bring_back=m2", OK, seen("old")),
+            ("site", outage(["m1"], ["m1"]), seen("old")),
+        ],
+        [],
+    ),
     "another command is refused": ([("site killed=m1:1", KILLED, seen("old")), ("upgrade", FAILED, seen("old"))], []),
 }
 

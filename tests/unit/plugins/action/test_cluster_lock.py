@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.action import cluster_lock
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _lock_directory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 
 HOSTS = ["m1", "w1", "w2"]
 
@@ -24,6 +25,7 @@ HOSTS = ["m1", "w1", "w2"]
 )
 def test_run_has_finished_only_if_a_host_has_come_to_its_end(remaining, endings):
     _new_hosts.record_observation("m1", is_empty=False)
+    _run_plan.save(_model.Plan(cluster=_model.ClusterHosts(hosts=HOSTS)))
     lock = _lock_directory.get_current()
     lock.begin(_claim.Claim("run", {}), hosts=[])
     variables = {

@@ -180,3 +180,14 @@ def test_healing_is_continued_until_its_end_is_recorded(healing: Healing) -> Non
     assert (result["decision"]["action"], result["decision"]["members"], result["promoted"]) == ("heal", ["e0"], ["e3"])
     assert healing(state="finished", spares=["e3"])["changed"] is True
     assert healing(views=views(), **after, **AUTOMATIC)["decision"]["action"] == "nothing"
+
+
+def test_member_that_is_out_for_maintenance_is_not_dead_and_holds_up_other_replacements(
+    healing: Healing, tmp_path: Path
+) -> None:
+    out = {"in_maintenance": {"e2": "2026-11-21T12:00:00Z"}}
+    assert healing(views=views(dead="e2"), **INVENTORY, **out, remember=True)["decision"]["action"] == "nothing"
+    # So its waiting time begins only when it is back.
+    assert memory(tmp_path)["since"] == {}
+    refused = healing(views=views(dead="e3"), **INVENTORY, **out)["decision"]
+    assert (refused["action"], "-e maintenance_bring_back=e2" in refused["reason"]) == ("refuse", True)
