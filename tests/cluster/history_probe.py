@@ -49,7 +49,7 @@ class Client:
         status, content = self._request(f"{CONFIG_MAPS}/{self._object_name}", accepted=(200, 404))
         return self._record_read(parse_state(content) if status == 200 else State(), call=call)
 
-    def list(self) -> tuple[State, str]:
+    def get_by_list(self) -> tuple[State, str]:
         """Read the object by a list, which the API server takes from its cache. Also return the version of the list."""
         call = time.monotonic_ns()
         _status, content = self._request(CONFIG_MAPS, accepted=(200,), query=self._selector)
@@ -211,7 +211,7 @@ class HistoryProbe:
                     client.swap(state, f"{name}-{number}")
                 # Right after a write, a server that lags is most likely to show it.
                 try:
-                    state = client.get() if number % 2 else client.list()[0]
+                    state = client.get() if number % 2 else client.get_by_list()[0]
                 except OSError:
                     state = None
 
@@ -223,7 +223,7 @@ class HistoryProbe:
             client = self._create_client(name, next(servers))
             with contextlib.closing(client), contextlib.suppress(OSError):
                 if not since:
-                    state, since = client.list()
+                    state, since = client.get_by_list()
                     watch = Watch(name, listed_at=time.monotonic_ns(), states=[state])
                     self.history.watches.append(watch)
                 for event in client.watch(since):
