@@ -101,15 +101,51 @@ def test_master_is_finished_although_the_window_ends_with_its_etcd(cluster):
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("fault", "code"), [({"dead": True}, 4), ({"fails_smoke_test": True}, 2)], ids=["dead", "canary"]
+    ("fault", "variable", "code"),
+    [
+        pytest.param({"dead": True}, "upgrade_max_failures=0", 4, id="unreachable"),
+        pytest.param({"fails_smoke_test": True}, "upgrade_canary=true", 2, id="canary"),
+        pytest.param({"fails": ["components"]}, "upgrade_max_failures=1", 2, id="tolerated failure"),
+    ],
 )
-def test_file_is_missing_if_anything_else_went_wrong(cluster, tmp_path, fault, code):
+def test_file_is_missing_if_anything_else_went_wrong(cluster, tmp_path, fault, variable, code):
     cluster = cluster.copy(tmp_path / "copy")
     cluster.change(W1, **fault)
-    run = run_in_window(cluster, "upgrade", "--extra-vars=upgrade_canary=true")
+    run = run_in_window(cluster, "upgrade", f"--extra-vars={variable}")
     assert run.code == code, run.output[-4000:]
     assert W3 not in list_upgraded(cluster)
     assert not (cluster.folder / "window.json").exists()
+
+
+@pytest.mark.long
+def test_end_that_is_no_time_any_more_stops_the_run(cluster, tmp_path):
+    cluster = cluster.copy(tmp_path / "copy")
+
+    def empty_the_file(_host, module, given, _answer):
+        if module == "node" and given.get("state") == "drained":
+            (cluster.folder / "window_end.txt").write_text("")
+
+    cluster.watch = empty_the_file
+    run = run_in_window(cluster, "upgrade", ends_at="nobody")
+    assert (run.code, list_upgraded(cluster)) == (2, ["m1", W1]), run.output[-4000:]
+
+
+@pytest.mark.long
+def test_batch_is_finished_and_the_last_hook_knows_what_is_left(cluster, tmp_path):
+    cluster = cluster.copy(tmp_path / "copy")
+    [last] = cluster.add_workers(1)
+    cluster.playbook("upgrade", f"--limit={last}").ok()
+    cluster.variables["workers_kubelet_flags"] = {"v": 3}
+    hook = tmp_path / "after.yml"
+    hook.write_text("- ansible.builtin.debug: {msg: \"<{{ hook_hosts_left | join(' ') }}>\"}")
+    path = write_window(cluster.folder, ends_at=W2)
+    variables = json.loads(path.read_text())
+    variables["cluster_hooks"]["after_upgrade"] = str(hook)
+    path.write_text(json.dumps(variables))
+    run = cluster.playbook("upgrade", f"--extra-vars=@{path}", "--extra-vars=upgrade_batch=2")
+    assert read_left(cluster, run) == [last]
+    assert set(list_upgraded(cluster)) >= set(WORKERS)
+    assert f"<{last}>" in run.output
 
 
 def test_dead_worker_is_removed_and_no_other_host_changes(cluster):
