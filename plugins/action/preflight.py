@@ -58,6 +58,9 @@ def _collect_facts(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -
         upgrades=_run_plan.load().cluster.playbook.upgrades,
         version_change=read_version_change(topology, hostvars, minor=arguments["minor"]) if has_other_version else None,
         witnesses={report.host: report.settings for report in memory.reports if report.host in memory.masters},
+        witness_components={
+            report.host: report.components for report in memory.reports if report.host in memory.masters
+        },
         in_maintenance={name: topology["maintenance"][name] for name in plan["cluster"]["in_maintenance"]},
     )
 

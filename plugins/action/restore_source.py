@@ -36,6 +36,7 @@ class ActionModule(_base.LocalAction):
         **_fitting.ARGUMENT_SPEC,
         "confirmed": {"type": "bool", "default": False},
         "copy_addresses": {"type": "list", "elements": "str", "default": []},
+        "copy_keeps": {"type": "list", "elements": "str", "default": []},
         "copy_of": {"type": "str", "default": ""},
         "copy_passphrase": {"type": "str", "default": "", "no_log": True},
         "copy_pki_passphrase": {"type": "str", "default": "", "no_log": True},

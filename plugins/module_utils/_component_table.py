@@ -41,6 +41,7 @@ HOST_KINDS = (
     "etcd",
     "etcd_balancer",
     "etcd_events",
+    "isolation",
     "master",
     "network_policy",
     "node",
@@ -70,6 +71,7 @@ ADDONS = (STORAGE, ADDRESSES, INGRESS)
 """Kinds of the nodes that can run an add-on. The variable C(addons_KIND) turns it on."""
 
 POLICY_ENGINE = "kube-network-policies"
+POD_ISOLATION = "pod-isolation"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -308,6 +310,14 @@ COMPONENTS = (
         ),
         files=("wait.sh",),
         table="inet kube-network-policies",
+    ),
+    ComponentRow(
+        name=POD_ISOLATION,
+        package="nftables",
+        kinds=("isolation",),
+        program="nft",
+        files=("rules.nft", "tables.sh"),
+        table="inet pod-isolation",
     ),
     ComponentRow(
         name="node-exporter",
@@ -606,6 +616,7 @@ PACKAGES = (
     ),
     Package(name="haproxy"),
     Package(name="keepalived"),
+    Package(name="nftables"),
     Package(name="python3"),
 )
 

@@ -56,6 +56,12 @@ options:
     type: list
     elements: str
     default: []
+  copy_keeps:
+    description:
+      - With O(copy_of), the objects that the copy gets although they are not known to be harmless, as in C(restore_copy_keeps).
+    type: list
+    elements: str
+    default: []
   copy_of:
     description:
       - Directory with the backups of another cluster, which may be relative to the cluster directory. V(latest) is then its newest snapshot.

@@ -54,8 +54,8 @@ class Host(TypedDict):
     - on members, etcd_upload with cluster_remote_member_settings
     - on masters, metrics_server with addons_metrics_server, and pool_approver if the cluster has pools
     - on nodes, each add-on that is on: storage, load_balancer_addresses and ingress
-    - from the network: network_policy, virtual_address and etcd_balancer. own_network and own_proxy take away the
-      components that name them in C(unless)
+    - from the network: network_policy, isolation, virtual_address and etcd_balancer. own_network and own_proxy take
+      away the components that name them in C(unless)
     """
 
     name: str  # of its Node and in certificates. Its member of etcd has the name of the inventory
@@ -111,6 +111,23 @@ class Network(TypedDict):
     policy: str  # cluster_network_policy
     policy_fails_open: bool  # whether connections are allowed while the policy engine is down
     node_kinds: list[str]  # the kinds that nodes have because of these choices
+
+
+class Destination(TypedDict):
+    """What a connection may reach."""
+
+    network: str  # such as 192.0.2.5/32
+    port: int  # of TCP and UDP; 0 for all ports and protocols
+
+
+class Isolation(TypedDict):
+    """What the pods and API servers of an isolated cluster reach besides pods. Otherwise the lists are empty."""
+
+    mode: str  # cluster_isolation
+    allowed: list[Destination]  # cluster_isolation_allows
+    name_servers: list[str]  # the addresses among these that have the port of DNS
+    kubernetes: list[Destination]  # the API servers and kubelets
+    etcd: list[Destination]  # only for API servers
 
 
 class Ipv4Networks(TypedDict):
@@ -237,6 +254,7 @@ class Topology(TypedDict):
 
     api: Api
     network: Network
+    isolation: Isolation
     networks: Ipv4Networks
     services: ClusterIps
     dns_port: int  # of the pods of CoreDNS

@@ -204,6 +204,7 @@ HOSTS = {
     "master": "masters",
     "etcd_balancer": "masters that [prefer their own etcd member](../how-it-works.md#api-servers-and-etcd)",
     "network_policy": "masters and workers, if [NetworkPolicies](../network.md#enforce-networkpolicies) are enforced",
+    "isolation": "masters and workers of an [isolated](../clusters.md#what-the-isolation-stops) cluster",
     "virtual_address": "masters, with a [virtual IP address](../api-address.md#use-a-virtual-ip-address-vip)",
     "node": "masters and workers",
     **{name: f"masters and workers with `container_runtime_name: {name}`" for name in _component_table.RUNTIMES},

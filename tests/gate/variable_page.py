@@ -23,7 +23,7 @@ SUBJECTS = {
     "Versions and downloads": "cluster_versions cluster_accept_unsupported cluster_binaries_directory artifacts_* bundle_* pin_*",
     "Container runtime": "container_runtime_*",
     "Pod network and DNS": "cluster_*network* cluster_domain cluster_kube_proxy flannel_* addons_network_* addons_coredns* "
-    "workers_kube_proxy_* node_address_ipv6 node_ignores_network_policy",
+    "cluster_isolation* workers_kube_proxy_* node_address_ipv6 node_ignores_network_policy",
     "API address": "cluster_api_* load_balancer_*",
     "Control plane": "masters_*",
     "kubelet, restarts and drains": "workers_*",

@@ -9,7 +9,6 @@ import collections
 import dataclasses
 import ipaddress
 from collections.abc import Iterator, Sequence
-from urllib.parse import urlsplit
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import UNCHECKED_FILE, HostState
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
@@ -17,7 +16,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
 
 SAMPLED_WORKERS = 4
-KUBELET_PORT = 10250
 
 
 @dataclasses.dataclass(frozen=True)
@@ -55,13 +53,8 @@ def list_services(topology: Topology, name: str) -> list[Service]:
     if "master" in kinds:
         services.append(Service("kube-apiserver", topology["api"]["port"], "Kubernetes API", ("node",)))
     if "node" in kinds:
-        services.append(Service("kubelet", _get_kubelet_port(topology, name), "kubelet", ("master",)))
+        services.append(Service("kubelet", _ports.get_kubelet_port(topology["hosts"][name]), "kubelet", ("master",)))
     return services
-
-
-def _get_kubelet_port(topology: Topology, name: str) -> int:
-    url = topology["hosts"][name]["expects"]["moved_metrics"].get("kubelet", "")
-    return urlsplit(url).port or KUBELET_PORT
 
 
 def _list_missing_services(topology: Topology, name: str, observation: Observation) -> list[Service]:
@@ -138,7 +131,7 @@ def plan_pod_paths(topology: Topology, source: str, target: str, state: HostStat
     for network in topology["network"]["pods"]:
         addresses = [address for address in state["pod_addresses"] if _is_in_network(address, network)]
         if addresses:
-            yield Path(source, target, addresses[0], _get_kubelet_port(topology, target))
+            yield Path(source, target, addresses[0], _ports.get_kubelet_port(topology["hosts"][target]))
 
 
 def _is_in_network(address: str, network: str) -> bool:

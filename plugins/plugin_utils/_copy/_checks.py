@@ -25,6 +25,7 @@ BACKUP_DIRECTORIES = ("etcd_snapshot_destination", "pki_archive_directory")
 # With these, API servers could have keys of the original, or would not find the objects that hold the workloads.
 REFUSED_FLAGS = (ENCRYPTION_FLAG, *_fitting.SIGNING_KEY_FLAGS, "service-account-signing-key-file", "etcd-prefix")
 _POD_PREFIX = re.compile(r"[a-z0-9-]+/[a-z0-9.-]*")
+_OBJECT_NAME = re.compile(r"[a-z0-9.-]+/([^\s*]+|[^\s*]*\*)")
 _ADMISSION = "ValidatingAdmissionPolicy"
 
 Findings = Iterator[tuple[str, str]]
@@ -43,6 +44,8 @@ def find_problems(inventory: Inventory, *, directory: str) -> list[Problem]:
         *_check_addresses(inventory, source),
         *_check_storage(inventory, source, directory=directory),
         *_check_settings(inventory, source),
+        *_check_wishes(inventory),
+        *_check_flags(inventory),
     ]
     return [Problem(place=VARIABLE, what=what, remedy=remedy) for what, remedy in findings]
 
@@ -115,6 +118,10 @@ def _check_settings(inventory: Inventory, source: _source.Source) -> Findings:
         )
     if inventory.get_variable(master, "restore_from", "snapshot") != "snapshot":
         yield "a copy is made from a snapshot", "Leave out restore_from"
+
+
+def _check_wishes(inventory: Inventory) -> Findings:
+    master = inventory.masters[0]
     starts = inventory.get_variable(master, "restore_copy_starts", [])
     if inventory.get_setting("cluster_network") == NONE and not starts:
         yield (
@@ -127,6 +134,15 @@ def _check_settings(inventory: Inventory, source: _source.Source) -> Findings:
                 f"restore_copy_starts has {show(prefix)}",
                 "Write NAMESPACE/ and the beginning of the names of the pods",
             )
+    for entry in inventory.get_variable(master, "restore_copy_keeps", []):
+        if not _OBJECT_NAME.fullmatch(entry):
+            yield (
+                f"restore_copy_keeps has {show(entry)}",
+                "Write a name as the preview shows it, such as daemonsets/monitoring/agent. It may end with *",
+            )
+
+
+def _check_flags(inventory: Inventory) -> Findings:
     for host in inventory.masters:
         flags = inventory.get_flags(host, "masters_api_server_flags")
         refused = [flag for flag in REFUSED_FLAGS if flag in flags]

@@ -7,25 +7,28 @@ from __future__ import annotations
 
 import dataclasses
 import time
-from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import PREFIX as SMOKE_TEST_PREFIX
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
-    _encryption,
     _fitting,
     _keys,
-    _objects,
     _progress,
     _snapshot,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import _checks, _plan, _policies, _source
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import (
+    _checks,
+    _model,
+    _plan,
+    _policies,
+    _preview,
+    _source,
+    _survey,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
-
-_MOST_SHOWN = 20
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -45,9 +48,16 @@ class CopyFitter(_fitting.SnapshotFitter):
         required_keys = _snapshot.list_required_keys(_snapshot.read_values(path, progress=progress))
         search = _keys.find_keys(required_keys, original.iter_key_sources(), passphrases=[original.passphrase])
         keys = {**search.unproved, **search.keys}
-        tokens = set(_iter_bootstrap_secrets(path, keys))
-
-        plan = _plan.CopyPlan(self._current, keys, original=original, tokens=tokens, preview=copy is None)
+        progress = _progress.Progress(self.display.display, "Reading the workloads of the snapshot")
+        plan = _plan.CopyPlan(
+            self._current,
+            keys,
+            original=original,
+            survey=_survey.read_survey(path, keys, progress=progress),
+            wishes=_model.Wishes(self.topology["name"], self.arguments["copy_keeps"], self.arguments["copy_starts"]),
+            addon_pods=self._list_addon_pods(),
+            preview=copy is None,
+        )
         if copy is None:
             self._transform_values(path, plan, copy=None)
         else:
@@ -64,7 +74,8 @@ class CopyFitter(_fitting.SnapshotFitter):
         self._check_networks(plan)
         self._check_same_version(plan)
         self._check_addresses(plan)
-        return _fitting.FittedSnapshot(copy or path, list(self._describe(plan)), decrypted=plan.decrypted.total())
+        notes = _preview.describe(plan, original=self.source.name, isolation=self.topology["isolation"])
+        return _fitting.FittedSnapshot(copy or path, list(notes), decrypted=plan.decrypted.total())
 
     def _check_own_keys(self, original: _source.SourceKeys, *, are_needed: bool) -> None:
         directory = self.backups.pki_directory
@@ -97,58 +108,18 @@ class CopyFitter(_fitting.SnapshotFitter):
                     "Give the copy addresses of its own."
                 )
 
-    def _list_started_pods(self) -> list[str]:
+    def _list_addon_pods(self) -> list[str]:
         enabled = [
             addon for addon in BUILT_IN.values() if not addon.is_recorded or addon.name in self.topology["addons"]
         ]
-        return [*(prefix for addon in enabled for prefix in addon.pods), *self.arguments["copy_starts"]]
+        return [prefix for addon in enabled for prefix in addon.pods]
 
     def _build_policies(self, plan: _plan.CopyPlan) -> dict[str, bytes]:
         created = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
-        values = _policies.build_hold([*self._list_started_pods(), SMOKE_TEST_PREFIX], created=created)
+        values = _policies.build_hold([*plan.addon_pods, *plan.wishes.starts, SMOKE_TEST_PREFIX], created=created)
+        values |= _policies.build_guards(
+            cluster=plan.wishes.cluster, pods=plan.list_unguarded_pods(), kept=plan.kept, created=created
+        )
         if plan.buckets:
             values |= _policies.build_bucket_guard(plan.buckets, original=self.source.name, created=created)
         return values
-
-    def _describe(self, plan: _plan.CopyPlan) -> Iterator[str]:
-        yield (
-            f"This makes a COPY of the cluster {self.source.name}, which is not contacted. "
-            "The copy has CAs and keys of its own, and new tokens in the Secrets of ServiceAccounts."
-        )
-        yield (
-            f"It gets none of the original's Nodes ({plan.counts['minions']}), "
-            f"PersistentVolumes ({plan.counts['persistentvolumes']}), MetalLB pools, and external addresses of Services. "
-            "PersistentVolumeClaims get new, empty volumes."
-        )
-        if plan.buckets:
-            yield f"It gets no objects of Velero, which may only read these buckets: {show_hosts(plan.buckets)}."
-        lists = {
-            "LEFT OUT, because they have a credential of the original": plan.credentials,
-            "LEFT OUT, because these Services have a load balancer in a cloud": plan.cloud_services,
-            "LEFT OUT, because they cannot be read": [
-                *plan.list_damaged(),
-                *(path for paths in plan.without_key.values() for path in paths),
-            ],
-            "These webhooks no longer check kube-system and cluster-scoped objects": plan.narrowed_webhooks,
-            "The workloads in these namespaces are HELD": sorted(plan.namespaces),
-        }
-        for title, names in lists.items():
-            if names:
-                yield f"{title}: {show_hosts(names, most=_MOST_SHOWN)}."
-        yield f"Only the pods whose names begin like this start: {', '.join(self._list_started_pods())}."
-        yield (
-            "Your workloads keep the passwords of databases, clouds and other systems. "
-            f"Delete those that must not run twice, and start the others with: {_policies.RELEASE_COMMAND}"
-        )
-
-
-def _iter_bootstrap_secrets(path: Path, keys: Mapping[str, _encryption.EncryptionKey]) -> Iterator[bytes]:
-    """Yield the secret part of each bootstrap token. An autoscaler may have it in the user data of a pool."""
-    for value in _snapshot.read_values(path):
-        if not value.path.startswith(_plan.BOOTSTRAP_TOKENS):
-            continue
-        decrypted = (_encryption.decrypt(value.content, key) for key in keys.values())
-        plain = next(filter(None, decrypted), value.content)
-        data = _objects.parse_data(plain)
-        if data.get("token-secret"):
-            yield data.get("token-id", b"") + b"." + data["token-secret"]

@@ -6,86 +6,98 @@
 from __future__ import annotations
 
 import collections
-import json
-import re
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
+from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model as _addons
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import PREFIX as SMOKE_TEST_PREFIX
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _encryption,
     _objects,
     _restore_plan,
     _snapshot,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import _edits, _source
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import (
+    _edits,
+    _harmless,
+    _model,
+    _source,
+    _survey,
+    _workloads,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy._model import StoredObject
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy._reasons import Reason
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
 
-BOOTSTRAP_TOKENS = "/registry/secrets/kube-system/bootstrap-token-"
+_OWN_PODS = (SMOKE_TEST_PREFIX, *(prefix for addon in BUILT_IN.values() for prefix in addon.pods))
+"""Also those of the add-ons that are off, because the copy may get them later."""
 
-_NODES = "minions"
-_SERVICES = "services/specs"
-_ADDRESS_POOLS = "metallb.io/ipaddresspools"
-_STORAGE_LOCATIONS = "velero.io/backupstoragelocations"
+_TRANSIENT = (
+    "certificatesigningrequests/",
+    "cilium.io/ciliumendpoints/",
+    "csinodes/",
+    "csistoragecapacities/",
+    "endpoints/default/kubernetes/",
+    "endpointslices/default/kubernetes/",
+    "events/",
+    "leasecandidates/",
+    "leases/",
+    "masterleases/",
+    "peerserverleases/",
+    "podcertificaterequests/",
+    "resourceslices/",
+    "storageversions/",
+    "volumeattachments/",
+)
+"""The state of the original's processes. Those of the copy write their own, so the preview only counts these."""
+
+_OWNED = (
+    "cilium.io/ciliumloadbalancerippools/",
+    "cilium.io/ciliumnodes/",
+    f"configmaps/{_pools.NAMESPACE}/{_pools.APPROVER_OBJECT}/",
+    "groupsnapshot.storage.k8s.io/",
+    "metallb.io/",
+    "nodes/",
+    "persistentvolumes/",
+    "snapshot.storage.k8s.io/volumesnapshotcontents/",
+    "snapshot.storage.k8s.io/volumesnapshots/",
+    "velero.io/",
+)
+"""What exists only once. No entry of restore_copy_keeps gets these."""
+
+_CREDENTIALS = (_survey.BOOTSTRAP_TOKENS, "secrets/kube-system/kubeadm-certs")
+_ADDON_RECORDS = f"configmaps/{_addons.NAMESPACE}/{_addons.PREFIX}"
+_POOL_DEFINITIONS = f"secrets/{_pools.NAMESPACE}/{_pools.get_secret_name('')}"
 _WEBHOOK_CONDITIONS = {
     "mutatingwebhookconfigurations": _edits.MUTATING_CONDITIONS,
     "validatingwebhookconfigurations": _edits.VALIDATING_CONDITIONS,
 }
-_EDITED = (_NODES, _SERVICES, "pods", "endpointslices", "persistentvolumeclaims", "secrets", *_WEBHOOK_CONDITIONS)
 
-_LEFT_OUT_PREFIXES = (
-    # The hosts of the original, and their past.
-    "minions/",
-    "csinodes/",
-    "csistoragecapacities/",
-    "resourceslices/",
-    "cilium.io/ciliumnodes/",
-    "cilium.io/ciliumendpoints/",
-    "leases/",
-    "events/",
-    # Its API servers.
-    "masterleases/",
-    "peerserverleases/",
-    # The CA of the copy would sign these for keys of the original.
-    "certificatesigningrequests/",
-    "podcertificaterequests/",
-    # Its volumes, addresses and backups.
-    "persistentvolumes/",
-    "volumeattachments/",
-    "snapshot.storage.k8s.io/volumesnapshots/",
-    "snapshot.storage.k8s.io/volumesnapshotcontents/",
-    "groupsnapshot.storage.k8s.io/",
-    "metallb.io/",
-    "cilium.io/ciliumloadbalancerippools/",
-    "velero.io/",
-    "secrets/kube-system/bootstrap-token-",
-)
-_LEFT_OUT_PATHS = (
-    "services/endpoints/default/kubernetes",
-    "endpointslices/default/kubernetes",
-    f"configmaps/{_pools.NAMESPACE}/{_pools.APPROVER_OBJECT}",
-    "secrets/kube-system/kubeadm-certs",
-)
-_POOL_DEFINITIONS = f"/registry/secrets/{_pools.NAMESPACE}/{_pools.get_secret_name('')}"
-_WORKLOAD = re.compile(r"/registry/(?:deployments|statefulsets|daemonsets|jobs|cronjobs|pods)/([^/]+)/")
+
+class _LeftOutError(Exception):
+    """The copy does not get an object. Without a reason, its controller creates it anew."""
+
+    def __init__(self, reason: Reason | None = None) -> None:
+        super().__init__(reason)
+        self.reason = reason
 
 
 class CopyPlan(_restore_plan.RestorePlan):
-    """A plan that also takes out what belongs to the original.
+    """A plan that keeps only what is known to be harmless, and what the user has named.
 
     Args:
         original: the CAs and keys of the original.
-        tokens: the secrets of its bootstrap tokens.
+        addon_pods: how the pods of the copy's built-in add-ons begin.
 
     Attributes:
-        addresses: those of its Nodes, Services and MetalLB pools.
+        addresses: those of the original's Nodes, Services and MetalLB pools.
         buckets: those of its Velero.
-        namespaces: the namespaces that have workloads.
-        counts: the number of objects of each resource in the snapshot.
-        credentials: the objects that are left out because they open the original.
-        cloud_services: the Services that are left out because a cloud has a load balancer for them.
-        narrowed_webhooks: the configurations whose webhooks now skip the system's objects.
+        differences: the objects that are left out, off or changed.
+        transient: the number of the objects that are left out because they are created anew, by resource.
+        kept: the objects that the copy gets only because the user has named them.
+        custom_resources: NAMESPACE/NAME of those that the copy gets, by resource.
+        workloads: those that the copy gets.
     """
 
     def __init__(
@@ -94,19 +106,46 @@ class CopyPlan(_restore_plan.RestorePlan):
         keys: Mapping[str, _encryption.EncryptionKey],
         *,
         original: _source.SourceKeys,
-        tokens: Collection[bytes],
+        survey: _survey.Survey,
+        wishes: _model.Wishes,
+        addon_pods: Collection[str],
         preview: bool = False,
     ) -> None:
         super().__init__(current, keys, preview=preview)
         self._original = original
-        self._tokens = tokens
+        self.survey = survey
+        self.wishes = wishes
+        self.addon_pods = tuple(addon_pods)
         self.addresses: set[str] = set()
         self.buckets: set[str] = set()
-        self.namespaces: set[str] = set()
-        self.counts: collections.Counter[str] = collections.Counter()
-        self.credentials: list[str] = []
-        self.cloud_services: list[str] = []
-        self.narrowed_webhooks: list[str] = []
+        self.differences: dict[Reason, list[str]] = collections.defaultdict(list)
+        self.transient: collections.Counter[str] = collections.Counter()
+        self.kept: set[str] = set()
+        self.custom_resources: dict[str, list[str]] = collections.defaultdict(list)
+        self.workloads: list[_workloads.Workload] = []
+
+        risky = [workload for workload in survey.workloads.values() if workload.risks]
+        self._named_pods = (
+            *wishes.starts,
+            *(entry.removeprefix("pods/").removesuffix("*") for entry in wishes.keeps if entry.startswith("pods/")),
+            *(workload.pods for workload in risky if wishes.find_entries(workload.name)),
+        )
+        self._accounts_outside = {workload.account for workload in risky if self._is_named_workload(workload)}
+        self._rules: Mapping[str, Callable[[StoredObject], StoredObject]] = {
+            "apiservices": self._check_api_service,
+            "customresourcedefinitions": self._check_conversion,
+            "namespaces": self._separate_namespace,
+            "persistentvolumeclaims": self._separate_claim,
+            "pods": self._separate_pod,
+            "secrets": self._separate_secret,
+            "services": self._separate_service,
+            "storageclasses": self._check_storage_class,
+            **dict.fromkeys(_WEBHOOK_CONDITIONS, self._check_webhooks),
+        }
+
+    def list_unguarded_pods(self) -> list[str]:
+        """Return how the NAMESPACE/NAME of the pods begins that may ask for anything."""
+        return sorted({*_OWN_PODS, *self._named_pods})
 
     def transform(self, value: _snapshot.StoredValue) -> bytes | None:
         # Such as the subnets of flannel, with the addresses of the original's hosts. The run stores its own.
@@ -117,79 +156,209 @@ class CopyPlan(_restore_plan.RestorePlan):
     def _transform_plain(
         self, value: _snapshot.StoredValue, plain: bytes, *, former_key: _encryption.EncryptionKey | None
     ) -> bytes | None:
-        self.counts[value.resource] += 1
+        stored = _model.parse_object(value, plain)
         try:
-            self._collect_claims(value, plain)
-            separated = self._separate(value, plain)
-        except (_protobuf.ProtobufError, ValueError, LookupError, TypeError):
-            raise _snapshot.SnapshotError(
-                f"{show_name(value.path)} is damaged, or is not stored in the default format. "
-                "So the copy could keep what it claims. Delete or rewrite it in the original, and run backup."
-            ) from None
-        if separated is None:
+            self._collect_claims(stored)
+            separated = self._separate(stored).content
+        except _LeftOutError as left_out:
+            self._note_left_out(stored, left_out.reason)
             return None
-        if match := _WORKLOAD.match(value.path):
-            self.namespaces.add(match[1])
+        except _model.DAMAGE:
+            raise _model.build_damage_error(stored) from None
+        if stored.is_custom:
+            self.custom_resources[stored.resource].append(stored.key)
+        if stored.name in self.survey.workloads:
+            self.workloads.append(self.survey.workloads[stored.name])
         # An encrypted value gets another key in any case.
-        stored = value if former_key else _snapshot.StoredValue(value.path, separated)
-        return super()._transform_plain(stored, separated, former_key=former_key)
+        changed = value if former_key else _snapshot.StoredValue(value.path, separated)
+        return super()._transform_plain(changed, separated, former_key=former_key)
 
-    def _collect_claims(self, value: _snapshot.StoredValue, plain: bytes) -> None:
-        if value.resource == _NODES:
-            self.addresses.update(_edits.list_node_addresses(_objects.read_message(plain)))
-            if version := _objects.parse_kubelet_version(plain):
-                self.kubelet_versions[value.path.rpartition("/")[2]] = version
-        elif value.resource == _SERVICES:
-            self.addresses.update(_edits.list_service_addresses(_objects.read_message(plain)))
-        elif value.resource == _ADDRESS_POOLS:
-            self.addresses.update(map(str, json.loads(plain)["spec"]["addresses"]))
-        elif value.resource == _STORAGE_LOCATIONS:
-            self.buckets.add(str(json.loads(plain)["spec"]["objectStorage"]["bucket"]))
+    def _collect_claims(self, stored: StoredObject) -> None:
+        if stored.resource == "nodes":
+            self.addresses.update(_edits.list_node_addresses(stored.message))
+            if version := _objects.parse_kubelet_version(stored.content):
+                self.kubelet_versions[stored.key] = version
+        elif stored.resource == "services":
+            self.addresses.update(_edits.list_service_addresses(stored.message))
+        elif stored.resource == "metallb.io/ipaddresspools":
+            self.addresses.update(map(str, stored.document["spec"]["addresses"]))
+        elif stored.resource == "velero.io/backupstoragelocations":
+            self.buckets.add(str(stored.document["spec"]["objectStorage"]["bucket"]))
 
-    def _separate(self, value: _snapshot.StoredValue, plain: bytes) -> bytes | None:
-        """Return the object that the copy gets, or None."""
-        path = value.path.removeprefix("/registry/")
-        if path.startswith(_LEFT_OUT_PREFIXES) or path in _LEFT_OUT_PATHS:
-            return None
-        if path == "namespaces/kube-system":
-            return _objects.replace_message(plain, _edits.renew_uid(_objects.read_message(plain)))
-        if value.resource in _EDITED:
-            edited = self._edit(value, _objects.read_message(plain))
-            if edited is None:
-                return None
-            plain = _objects.replace_message(plain, edited)
-        if value.resource in ("secrets", "configmaps"):
-            return self._remove_credentials(value, plain)
-        return plain
+    def _note_left_out(self, stored: StoredObject, reason: Reason | None) -> None:
+        if reason is None:
+            self.transient[stored.resource] += 1
+            return
+        workload = self.survey.workloads.get(stored.name)
+        self.differences[reason].append(_describe(workload) if workload else stored.name)
 
-    def _edit(self, value: _snapshot.StoredValue, message: bytes) -> bytes | None:
-        if value.resource in ("pods", "endpointslices") and _edits.has_controller(message):
-            return None
-        if value.resource == "pods":
-            return None if _edits.is_ending(message) else _edits.unbind_pod(message)
-        if value.resource == "persistentvolumeclaims":
-            return _edits.unbind_claim(message)
-        if value.resource == _SERVICES and _edits.has_cloud_load_balancer(message):
-            self.cloud_services.append(value.path.removeprefix(f"/registry/{_SERVICES}/"))
-            return None
-        if value.resource == _SERVICES:
-            return _edits.release_service_addresses(message)
-        if value.resource in _WEBHOOK_CONDITIONS:
-            narrowed = _edits.narrow_webhooks(message, conditions_field=_WEBHOOK_CONDITIONS[value.resource])
-            if narrowed != message:
-                self.narrowed_webhooks.append(value.path.rpartition("/")[2])
-            return narrowed
-        return message
+    def _separate(self, stored: StoredObject) -> StoredObject:
+        """Return the object that the copy gets, or raise _LeftOutError."""
+        self._check_resource(stored)
+        if stored.resource in ("pods", "endpointslices") and stored.find_controller():
+            self._check_workload(stored)
+            raise _LeftOutError
+        self._check_credentials(stored)
+        finalizers = stored.list_finalizers()
+        has_foreign_finalizer = not _harmless.FINALIZERS.issuperset(finalizers)
+        # The objects of a namespace or definition go only with it.
+        is_container = stored.resource in ("namespaces", "customresourcedefinitions")
+        if has_foreign_finalizer and stored.is_being_deleted() and not is_container:
+            raise _LeftOutError(Reason.DELETED)
 
-    def _remove_credentials(self, value: _snapshot.StoredValue, plain: bytes) -> bytes | None:
-        if value.path.startswith(_POOL_DEFINITIONS) and "definition.json" in _objects.parse_data(plain):
-            return None
-        is_token = value.resource == "secrets" and _objects.parse_secret_type(plain) == _tokens.SECRET_TYPE
-        if is_token:
-            # The controller manager of the copy adds a new one.
-            plain = _objects.remove_data_entry(plain, "token")
-        has_pool_token = any(token in plain for token in self._tokens)
-        if has_pool_token or self._original.has_credential(plain) or (is_token and _objects.is_immutable(plain)):
-            self.credentials.append(value.path.removeprefix("/registry/"))
-            return None
-        return plain
+        if stored.resource == "pods" and _edits.is_ending(stored.message):
+            raise _LeftOutError
+        self._check_workload(stored)
+        if stored.resource in self._rules:
+            stored = self._rules[stored.resource](stored)
+        if has_foreign_finalizer:
+            self.differences[Reason.FINALIZER].append(stored.name)
+            stored = _edits.replace_finalizers(stored, [name for name in finalizers if name in _harmless.FINALIZERS])
+        return stored
+
+    def _check_resource(self, stored: StoredObject) -> None:
+        if f"{stored.name}/".startswith(_TRANSIENT):
+            raise _LeftOutError
+        if f"{stored.name}/".startswith(_OWNED):
+            raise _LeftOutError(Reason.OWNED)
+        if stored.name.startswith(_ADDON_RECORDS) and stored.name.removeprefix(_ADDON_RECORDS) not in BUILT_IN:
+            raise _LeftOutError(Reason.RECORD)
+        if not stored.is_custom:
+            if stored.resource not in _harmless.RESOURCES:
+                self._require_name(stored, Reason.UNKNOWN)
+        elif not _harmless.CUSTOM_RESOURCES.fullmatch(stored.resource) and self._is_read_outside(stored.resource):
+            self._require_name(stored, Reason.READ_OUTSIDE)
+
+    def _is_read_outside(self, resource: str) -> bool:
+        return any(self.survey.access.allows(account, resource) for account in self._accounts_outside)
+
+    def _is_named(self, stored: StoredObject) -> bool:
+        """Return whether the user wants an object that is not known to be harmless, and note that."""
+        is_named = bool(self.wishes.find_entries(stored.name)) or stored.read_label() == self.wishes.cluster
+        if is_named:
+            self.kept.add(stored.name)
+        return is_named
+
+    def _require_name(self, stored: StoredObject, reason: Reason) -> None:
+        if not self._is_named(stored):
+            raise _LeftOutError(reason)
+
+    def _is_named_workload(self, workload: _workloads.Workload) -> bool:
+        labels = (workload.label, self.survey.namespace_labels.get(workload.namespace))
+        return workload.pods.startswith(self._named_pods) or self.wishes.cluster in labels
+
+    def _check_workload(self, stored: StoredObject) -> None:
+        """Note what the policy of the copy does with the pods of a workload. It does not see those that exist."""
+        workload = self.survey.workloads.get(stored.name)
+        if not workload or not workload.risks or workload.pods.startswith(self.addon_pods):
+            return
+        if self._is_named_workload(workload):
+            self.kept.add(stored.name)
+        elif workload.pods.startswith(_OWN_PODS):
+            raise _LeftOutError(Reason.ADDON)
+        elif stored.resource == "pods" and not stored.find_controller():
+            raise _LeftOutError(Reason.BARE_POD)
+        else:
+            self.differences[Reason.OFF].append(_describe(workload))
+
+    def _check_credentials(self, stored: StoredObject) -> None:
+        content = stored.content
+        if stored.name.startswith(_CREDENTIALS):
+            raise _LeftOutError(Reason.CREDENTIAL)
+        if stored.name.startswith(_POOL_DEFINITIONS) and "definition.json" in _objects.parse_data(content):
+            raise _LeftOutError(Reason.OWNED)
+        if _is_account_token(stored) and not _objects.is_immutable(content):
+            content = _objects.remove_data_entry(content, "token")
+        if self._original.has_credential(content, tokens=self.survey.tokens):
+            raise _LeftOutError(Reason.CREDENTIAL)
+
+    def _separate_secret(self, secret: StoredObject) -> StoredObject:
+        if not _is_account_token(secret):
+            return secret
+        if _objects.is_immutable(secret.content):
+            raise _LeftOutError(Reason.CREDENTIAL)
+        # The controller manager of the copy adds a new one.
+        self.differences[Reason.TOKEN].append(secret.name)
+        return StoredObject(secret.resource, secret.key, _objects.remove_data_entry(secret.content, "token"))
+
+    def _separate_namespace(self, namespace: StoredObject) -> StoredObject:
+        if namespace.key != "kube-system":
+            return namespace
+        self.differences[Reason.NEW_UID].append(namespace.name)
+        return namespace.with_message(_edits.renew_uid(namespace.message))
+
+    def _separate_pod(self, pod: StoredObject) -> StoredObject:
+        self.differences[Reason.UNBOUND].append(pod.name)
+        return pod.with_message(_edits.unbind_pod(pod.message))
+
+    def _separate_claim(self, claim: StoredObject) -> StoredObject:
+        self.differences[Reason.CLAIM].append(claim.name)
+        message = _edits.unbind_claim(claim.message)
+        without_source = _edits.remove_claim_source(message)
+        if without_source == message or self._is_named(claim):
+            return claim.with_message(message)
+        self.differences[Reason.CLAIM_SOURCE].append(claim.name)
+        return claim.with_message(without_source)
+
+    def _separate_service(self, service: StoredObject) -> StoredObject:
+        if _edits.has_cloud_load_balancer(service.message):
+            self._require_name(service, Reason.CLOUD)
+        if not _edits.is_external(service.message):
+            return service
+        message = _edits.renew_service(service.message)
+        if self._is_named(service):
+            self.differences[Reason.NEW_UID].append(service.name)
+            return service.with_message(message)
+        self.differences[Reason.ADDRESS].append(service.name)
+        return service.with_message(_edits.release_service_addresses(message))
+
+    def _check_storage_class(self, storage_class: StoredObject) -> StoredObject:
+        if _edits.read_provisioner(storage_class.message) in _harmless.PROVISIONERS:
+            return storage_class
+        self._require_name(storage_class, Reason.STORAGE)
+        self.differences[Reason.RETAINED].append(storage_class.name)
+        return storage_class.with_message(_edits.retain_volumes(storage_class.message))
+
+    def _check_webhooks(self, configuration: StoredObject) -> StoredObject:
+        if any(map(self._is_outside, _edits.list_webhook_services(configuration.message))):
+            self._require_name(configuration, Reason.WEBHOOK)
+        field = _WEBHOOK_CONDITIONS[configuration.resource]
+        narrowed = _edits.narrow_webhooks(configuration.message, conditions_field=field)
+        if narrowed != configuration.message:
+            self.differences[Reason.NARROWED].append(configuration.name)
+        return configuration.with_message(narrowed)
+
+    def _check_api_service(self, api_service: StoredObject) -> StoredObject:
+        service = _name_service(api_service.document["spec"])
+        if service and self._is_outside(service):
+            self._require_name(api_service, Reason.WEBHOOK)
+        return api_service
+
+    def _check_conversion(self, definition: StoredObject) -> StoredObject:
+        spec = definition.document["spec"]
+        conversion = spec.get("conversion") or {}
+        if conversion.get("strategy") != "Webhook":
+            return definition
+        # API servers store the version v1beta1, which has the second name.
+        client = conversion.get("webhook", {}).get("clientConfig") or conversion["webhookClientConfig"]
+        if not self._is_outside(_name_service(client)) or self._is_named(definition):
+            return definition
+        self.differences[Reason.CONVERSION].append(definition.name)
+        return definition.with_document({**definition.document, "spec": {**spec, "conversion": {"strategy": "None"}}})
+
+    def _is_outside(self, service: str) -> bool:
+        """C(service) is empty for a webhook with a URL."""
+        return not service or service in self.survey.external_services
+
+
+def _name_service(holder: Mapping[str, Mapping[str, str] | None]) -> str:
+    service = holder.get("service")
+    return f"{service['namespace']}/{service['name']}" if service else ""
+
+
+def _is_account_token(stored: StoredObject) -> bool:
+    return stored.resource == "secrets" and _objects.parse_secret_type(stored.content) == _tokens.SECRET_TYPE
+
+
+def _describe(workload: _workloads.Workload) -> str:
+    return f"{workload.name} ({', '.join(workload.risks)})" if workload.risks else workload.name

@@ -13,10 +13,15 @@ import uuid
 from collections.abc import Collection
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import _harmless, _workloads
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy._model import LABEL
+
 HOLD = "quorate-copy-hold"
 RELEASE_COMMAND = f"kubectl delete validatingadmissionpolicybinding {HOLD}"
 
 _HELD = f"this cluster is a copy, which holds its workloads until you run: {RELEASE_COMMAND}"
+_IS_NODE = "request.userInfo.username.startsWith('system:node:')"
+_WEBHOOKS = ("mutatingwebhookconfigurations", "validatingwebhookconfigurations")
 _CRONJOB_CONTROLLER = "system:serviceaccount:kube-system:cronjob-controller"
 
 
@@ -30,13 +35,66 @@ def build_hold(prefixes: Collection[str], *, created: str) -> dict[str, bytes]:
         _build_rule("", ["pods", "pods/binding", "bindings"], ["CREATE"]),
         _build_rule("batch", ["jobs"], ["CREATE"]),
     ]
-    is_named = f"{json.dumps(sorted(prefixes))}.exists(prefix, (request.namespace + '/' + object.metadata.name).startsWith(prefix))"
-    is_unbound = "!has(object.spec.nodeName) || request.userInfo.username.startsWith('system:node:')"
+    is_unbound = f"!has(object.spec.nodeName) || {_IS_NODE}"
     expression = (
-        f"{is_named} || (request.kind.kind == 'Pod' && ({is_unbound}))"
+        f"{_has_prefix(prefixes)} || (request.kind.kind == 'Pod' && ({is_unbound}))"
         f" || (request.kind.kind == 'Job' && request.userInfo.username != '{_CRONJOB_CONTROLLER}')"
     )
     return _build_values(HOLD, rules, {"expression": expression, "message": _HELD}, created=created)
+
+
+def build_guards(*, cluster: str, pods: Collection[str], kept: Collection[str], created: str) -> dict[str, bytes]:
+    """Return the stored values that refuse what no isolation can stop, whoever creates it, unless the user names it.
+
+    Args:
+        cluster: the name of the copy.
+        pods: how the NAMESPACE/NAME of the named pods begins.
+        kept: the other named objects, as RESOURCE/NAME.
+        created: the time for their metadata.
+    """
+    has_label = f"metadata.?labels[?'{LABEL}'].orValue('') == {json.dumps(cluster)}"
+    names = sorted(name for name in kept if name.startswith(("storageclasses/", *_WEBHOOKS)))
+    is_named = f"object.{has_label} || request.resource.resource + '/' + object.metadata.name in {json.dumps(names)}"
+    # kubelet mirrors the static pods of its host, which run in any case.
+    is_named_pod = f"object.{has_label} || namespaceObject.{has_label} || {_has_prefix(pods)} || {_IS_NODE}"
+    # A driver names a new volume after the UID of its claim, and no claim has the UID that it has in the original.
+    is_new_volume = "has(object.spec.claimRef) && has(object.spec.claimRef.uid) && object.metadata.name.endsWith(object.spec.claimRef.uid)"
+
+    guards = {
+        "pods": (
+            [_build_rule("", ["pods"], ["CREATE"]), _build_rule("", ["pods/ephemeralcontainers"], ["UPDATE"])],
+            f"{is_named_pod} || ({_workloads.build_expression()})",
+            "a pod with access to its node, or with a volume or probe outside of the cluster, could reach the original",
+        ),
+        "storage-classes": (
+            [_build_rule("storage.k8s.io", ["storageclasses"], ["CREATE"])],
+            f"{is_named} || object.provisioner in {json.dumps(_harmless.PROVISIONERS)}",
+            "the volumes of this provisioner could be those of the original",
+        ),
+        "volumes": (
+            [_build_rule("", ["persistentvolumes"], ["CREATE"])],
+            f"{is_named} || ({is_new_volume})",
+            "a volume that was not made for one of its claims could be one of the original",
+        ),
+        "webhooks": (
+            [_build_rule("admissionregistration.k8s.io", list(_WEBHOOKS), ["CREATE", "UPDATE"])],
+            f"{is_named} || object.?webhooks.orValue([]).all(webhook, has(webhook.clientConfig.service))",
+            "a webhook with a url could be one of the original",
+        ),
+        # The speakers of the built-in add-on are in the network of their nodes.
+        "addresses": (
+            [_build_rule("metallb.io", ["*"], ["CREATE", "UPDATE"])],
+            f"{is_named} || !request.userInfo.username.startsWith('system:serviceaccount:')"
+            " || request.userInfo.username.startsWith('system:serviceaccount:metallb-system:')",
+            "a workload could make MetalLB announce an address of the original",
+        ),
+    }
+    values: dict[str, bytes] = {}
+    for name, (rules, expression, risk) in guards.items():
+        message = f"this cluster is a copy, and {risk}. To allow it, give it the label {LABEL}={cluster}"
+        validation = {"expression": expression, "message": message}
+        values |= _build_values(f"quorate-copy-{name}", rules, validation, created=created)
+    return values
 
 
 def build_bucket_guard(buckets: Collection[str], *, original: str, created: str) -> dict[str, bytes]:
@@ -48,6 +106,11 @@ def build_bucket_guard(buckets: Collection[str], *, original: str, created: str)
         "message": f"this bucket has the backups of the cluster {original}. Choose another one, or accessMode: ReadOnly",
     }
     return _build_values(f"quorate-copy-of-{original}", rules, validation, created=created)
+
+
+def _has_prefix(prefixes: Collection[str]) -> str:
+    name = "(request.namespace + '/' + object.metadata.name)"
+    return f"{json.dumps(sorted(prefixes))}.exists(prefix, {name}.startsWith(prefix))"
 
 
 def _build_rule(group: str, resources: list[str], operations: list[str]) -> dict[str, list[str]]:

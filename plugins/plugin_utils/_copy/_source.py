@@ -5,12 +5,11 @@
 
 from __future__ import annotations
 
-import base64
 import contextlib
 import dataclasses
 import os
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -20,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model imp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _keys
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup._snapshot import SnapshotError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import _encodings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _archive,
     _authority,
@@ -32,8 +32,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
 if TYPE_CHECKING:
     from cryptography import x509
 
-_ENCODED_PEM = re.compile(rb"LS0tLS1CRUdJTi[A-Za-z0-9+/]{2}(?:[A-Za-z0-9+/]{4})+")
-"""PEM in base64, as a kubeconfig has it."""
 _TOKEN_HEADER = re.compile(rb"(eyJ[\w-]{1,512})\.eyJ")
 
 # Their first generation has the same ID in all clusters.
@@ -99,11 +97,16 @@ class SourceKeys:
         ours = _generations.read_generations(files, passphrase).generations
         return [name for name, generation in ours.items() if name not in _WITHOUT_OWN_ID and generation.known & theirs]
 
-    def has_credential(self, content: bytes) -> bool:
-        """Return whether content has a token of this cluster, or a private key beside a certificate of its CAs."""
-        if any(_tokens.read_key_id(header.decode()) in self.signing_keys for header in _TOKEN_HEADER.findall(content)):
+    def has_credential(self, content: bytes, *, tokens: Collection[bytes]) -> bool:
+        """Return whether content has a token of this cluster, or a private key beside a certificate of its CAs.
+
+        C(tokens) are its bootstrap tokens.
+        """
+        text = b"\n".join(_encodings.iter_decodings(content))
+        if any(token in text for token in tokens):
             return True
-        text = b"\n".join([content, *map(_decode_pem, _ENCODED_PEM.findall(content))])
+        if any(_tokens.read_key_id(header.decode()) in self.signing_keys for header in _TOKEN_HEADER.findall(text)):
+            return True
         return b"PRIVATE KEY-----" in text and self.has_certificate(text)
 
     def has_certificate(self, content: bytes) -> bool:
@@ -141,8 +144,3 @@ def _iter_authorities(files: _keys.PkiFiles) -> Iterator[x509.Certificate]:
                 yield _x509.read_bundle(chain)[0]
         if former := files.get(f"{authority}/{_authority.FORMER}"):
             yield from _x509.read_bundle(former)
-
-
-def _decode_pem(encoded: bytes) -> bytes:
-    # The pattern leaves out a last group with padding, and so up to two of the final dashes.
-    return base64.b64decode(encoded) + b"--"

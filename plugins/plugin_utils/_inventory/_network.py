@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _isolation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import EXTRA, is_enabled
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flannel_plugin import Flannel
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
@@ -64,6 +65,8 @@ def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Netwo
     if policy == "enforce" or (policy == "auto" and inventory.scale.policies and not is_own):
         node_kinds.append(POLICY_KIND)
         components.append(_component_table.POLICY_ENGINE)
+    if _isolation.is_enforced(inventory):
+        node_kinds.append(_isolation.KIND)
     if store:
         pki_kinds.append(f"{plugin_name}_{store}")
     package_directories = [binaries[name] for name in ("cni_plugins", *plugin.packages)]

@@ -21,6 +21,7 @@ ETCD_CLIENT = 2379
 ETCD_PEER = 2380
 EVENTS_CLIENT = 2382
 EVENTS_PEER = 2383
+KUBELET = 10250
 VXLAN = 8472
 
 MOVABLE = {
@@ -39,6 +40,11 @@ class Port:
     number: int
     address: str = LOOPBACK
     protocol: str = "tcp"
+
+
+def get_kubelet_port(host: Host) -> int:
+    url = host["expects"]["moved_metrics"].get("kubelet", "")
+    return urlsplit(url).port or KUBELET
 
 
 def list_host_ports(host: Host, api: Api | None = None) -> list[Port]:

@@ -41,6 +41,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _further_images,
     _group_checks,
     _host_checks,
+    _isolation,
     _label_checks,
     _network,
     _network_checks,
@@ -81,6 +82,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     yield from _label_checks.find_problems(inventory)
     yield from _cluster_checks.find_problems(inventory)
     yield from _network_checks.find_problems(inventory)
+    yield from _isolation.find_problems(inventory)
     yield from _pool_checks.find_problems(inventory)
     yield from _version_checks.check_package_names(inventory, addons=_addon_table.list_node_kinds(inventory))
 
@@ -132,6 +134,7 @@ def build_topology(
     for host, lost_kinds in inventory.leaving.items():
         leaving[host] = _build_host(inventory, host, binaries_directory=binaries_directory, network=network)
         leaving[host]["kinds"] = list(lost_kinds)
+    api = _build_api(inventory, service=str(services[1]))
     trial = inventory.trial
     return Topology(
         run=run,
@@ -191,7 +194,8 @@ def build_topology(
         pools={name: to_plain(dataclasses.asdict(pool)) for name, pool in _pool_checks.read_pools(inventory).items()},
         networks={"pods": inventory.get_setting("cluster_pod_network"), "services": str(services)},
         services={"api": str(services[1]), "dns": network["dns"][0]},
-        api=_build_api(inventory, service=str(services[1])),
+        api=api,
+        isolation=_isolation.build_isolation(inventory, hosts=hosts, api=api),
         hosts=hosts,
         network=network,
         leaving=leaving,

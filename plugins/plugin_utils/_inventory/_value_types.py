@@ -338,6 +338,7 @@ STRUCTURES: Mapping[str, Spec] = {
     "pki_user_groups": NAMES,
     "remove_hosts": HOSTS,
     "remove_members": HOSTS,
+    "restore_copy_keeps": NAMES,
     "restore_copy_starts": NAMES,
     "restore_lost_keys": NAMES,
     "restore_members": HOSTS,

@@ -46,6 +46,7 @@ CHECKS: tuple[Check, ...] = (
         _network_findings.check_ipv6,
     ),
     _network_findings.check_virtual_address,
+    _network_findings.check_isolation,
     _network_findings.check_room,
     _network_findings.check_policies,
     _addon_ports.check,

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import enum
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
@@ -69,6 +69,7 @@ class PreflightFacts:
         upgrades: whether it is the playbook upgrade.
         version_change: None if all hosts run the wanted versions.
         witnesses: the files with fixed settings of each master that the run has asked, also outside its limit.
+        witness_components: the components of these masters.
         in_maintenance: the hosts that the run leaves alone, each with the time since when it is out.
     """
 
@@ -80,6 +81,7 @@ class PreflightFacts:
     applies_inventory: bool = False
     upgrades: bool = False
     witnesses: Mapping[str, Mapping[str, str]] = dataclasses.field(default_factory=dict)
+    witness_components: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
     in_maintenance: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 

@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import (
     OWN_NETWORK,
     OWN_PROXY,
+    POD_ISOLATION,
     POLICY_ENGINE,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
@@ -70,6 +71,22 @@ def check_policy_engine(facts: PreflightFacts, _host: Host, observation: Observa
         yield PreflightFinding(
             "It enforces NetworkPolicies, but neither the inventory nor scale.json says so. Set cluster_network_policy to enforce, or to none.",
             ERROR,
+        )
+
+
+def check_isolation(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+    """Refuse to end the isolation, unless the inventory asks for that. An older checkout may lack the variable.
+
+    The masters also count outside of the limit, or a new node could join without the rules.
+    """
+    isolated = {name for name, components in facts.witness_components.items() if POD_ISOLATION in components}
+    isolated.update(name for name, observed in facts.observations.items() if POD_ISOLATION in observed["components"])
+    if isolated and facts.topology["isolation"]["mode"] == "auto":
+        yield PreflightFinding(
+            "Its pods are isolated, but the inventory does not say so. Set cluster_isolation: enforce. "
+            "With none, they reach all that the host reaches.",
+            ERROR,
+            tuple(sorted(isolated)),
         )
 
 

@@ -45,6 +45,13 @@ cluster_network_policy: auto
 # While kube-network-policies is down, closed drops the new connections of pods that a policy selects, and open allows them.
 cluster_network_policy_failure: closed
 
+# With enforce, pods reach only each other, the API and cluster_isolation_allows. See docs/clusters.md#what-the-isolation-stops.
+# auto isolates nothing, but refuses a cluster that is isolated. none ends the isolation.
+cluster_isolation: auto
+
+# Addresses or networks that isolated pods and API servers may reach, each with an optional port.
+cluster_isolation_allows: []
+
 # The number of nodes for which the default settings are tuned. With 0 it is the largest that the inventory has had, with the maximum of its pools.
 cluster_size: 0
 

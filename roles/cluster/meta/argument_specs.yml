@@ -292,6 +292,21 @@ argument_specs:
         type: str
         choices: [closed, open]
         default: closed
+      cluster_isolation:
+        description:
+          - With enforce, pods reach only each other, the API and C(cluster_isolation_allows). See docs/clusters.md#what-the-isolation-stops.
+          - auto isolates nothing, but refuses a cluster that is isolated. none ends the isolation.
+          - An empty value is refused.
+        type: str
+        choices: [auto, enforce, none]
+        default: auto
+      cluster_isolation_allows:
+        description:
+          - Addresses or networks that isolated pods and API servers may reach, each with an optional port, such as C(192.0.2.5:5432).
+          - CoreDNS forwards other names than those of the cluster only to the addresses that have the port 53.
+        type: list
+        elements: str
+        default: []
       cluster_etcd_preference:
         description:
           - With local, an API server prefers the etcd member on its own host. With none it uses all members in turn.

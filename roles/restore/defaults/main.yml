@@ -31,6 +31,9 @@ restore_copy_pki_passphrase: ""
 # Pods that start although the copy holds the workloads, such as those of your CNI. Each entry is the beginning of NAMESPACE/NAME.
 restore_copy_starts: []
 
+# Objects that the copy gets although they are not known to be harmless, by their names in the preview. A name may end with *.
+restore_copy_keeps: []
+
 # Path of the copy of the snapshot on the members. It is deleted after the restore.
 restore_path: /var/lib/quorate/restore.db
 

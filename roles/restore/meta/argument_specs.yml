@@ -78,6 +78,12 @@ argument_specs:
         type: str
         no_log: true
         default: ''
+      restore_copy_keeps:
+        description:
+          - With C(restore_copy_of), the objects that the copy gets although they are not known to be harmless.
+          - Each entry is a name of the preview, such as V(daemonsets/monitoring/agent), and may end with C(*). A list, or entries separated by commas.
+        type: raw
+        default: []
       restore_copy_starts:
         description:
           - With C(restore_copy_of), the pods that start although the copy holds the workloads, such as those of your CNI.

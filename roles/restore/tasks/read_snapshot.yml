@@ -8,6 +8,7 @@
     copy_passphrase: "{{ restore_copy_passphrase }}"
     copy_pki_passphrase: "{{ restore_copy_pki_passphrase }}"
     copy_starts: "{{ restore_copy_starts | quorate.kubernetes.as_declared('restore_copy_starts') }}"
+    copy_keeps: "{{ restore_copy_keeps | quorate.kubernetes.as_declared('restore_copy_keeps') }}"
     copy_addresses: "{{ hostvars[__restore_master].addons_load_balancer_addresses | default([]) | quorate.kubernetes.as_list }}"
     skip_damaged: "{{ restore_skip_damaged }}"
     older_keys: "{{ restore_older_keys }}"

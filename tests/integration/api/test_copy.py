@@ -19,6 +19,7 @@ POD = {"containers": [{"name": "a", "image": "a"}]}
 VOLUME = {"accessModes": ["ReadWriteOnce"], "storageClassName": "disks"}
 CRONJOB_CONTROLLER = "system:serviceaccount:kube-system:cronjob-controller"
 JOB = {"template": {"spec": {**POD, "restartPolicy": "Never"}}}
+ALLOWED = {"labels": {"quorate.io/allowed-in-copy": "staging"}}
 POOL_TOKEN = {"token-id": "abcdef", "token-secret": "0123456789abcdef"}
 
 
@@ -149,15 +150,9 @@ def fill_original(cluster, store):
     cluster.kubectl("wait", "--for=jsonpath={.status.phase}=Bound", "--namespace=shop", "pvc/data")
 
 
-@pytest.mark.long
-def test_copy_has_nothing_of_the_original_and_holds_its_workloads_until_they_are_released(tmp_path):
-    controllers = ("statefulset", "job", "persistentvolume-binder")
-    (backups := tmp_path / "snapshots").mkdir()
-    authority, old = make_pki(tmp_path / "original")
-    with start(tmp_path / "original", authority, old, *controllers) as cluster:
-        fill_original(cluster, old)
-        uids = read_uids(cluster)
-        etcd("etcdctl", f"--endpoints={cluster.etcd}", "snapshot", "save", backups / "20260101T000000Z.db")
+def prepare_copy(tmp_path, old, **options):
+    """Return the directory, the CA and the keys of a copy, whose etcd has the snapshot of save_snapshot."""
+    backups = tmp_path / "snapshots"
     archive = _archive.create_archive(_archive.read_directory(old.directory), "of the original")
     (backups / "20260101T000000Z.pki.vault").write_bytes(archive)
     owner = _owner.DirectoryOwner("production", "", {}, _owner.Footprint((), ""))
@@ -165,9 +160,25 @@ def test_copy_has_nothing_of_the_original_and_holds_its_workloads_until_they_are
 
     folder = tmp_path / "copy"
     authority, new = make_pki(folder)
-    options = {"copy_of": "../snapshots", "copy_passphrase": "of the original", "copy_starts": ["kube-system/network"]}
-    prepared = prepare(folder, folder / "none", **options)
+    prepared = prepare(folder, folder / "none", copy_of="../snapshots", copy_passphrase="of the original", **options)
     etcd("etcdutl", "snapshot", "restore", prepared, f"--data-dir={folder}/etcd")
+    return folder, authority, new
+
+
+def save_snapshot(tmp_path, cluster):
+    (tmp_path / "snapshots").mkdir()
+    etcd("etcdctl", f"--endpoints={cluster.etcd}", "snapshot", "save", tmp_path / "snapshots/20260101T000000Z.db")
+
+
+@pytest.mark.long
+def test_copy_has_nothing_of_the_original_and_holds_its_workloads_until_they_are_released(tmp_path):
+    controllers = ("statefulset", "job", "persistentvolume-binder")
+    authority, old = make_pki(tmp_path / "original")
+    with start(tmp_path / "original", authority, old, *controllers) as cluster:
+        fill_original(cluster, old)
+        uids = read_uids(cluster)
+        save_snapshot(tmp_path, cluster)
+    folder, authority, new = prepare_copy(tmp_path, old, copy_starts=["kube-system/network"])
     with start(folder, authority, new, *controllers) as cluster:
         assert read_uids(cluster).isdisjoint(uids)
         check_separation(cluster, new)
@@ -198,7 +209,7 @@ def check_separation(cluster, store):
     claim = cluster.api.get(f"{SHOP}/persistentvolumeclaims/data")
     assert (claim["spec"].get("volumeName"), claim["status"]["phase"]) == (None, "Pending")
     spec = {**VOLUME, "capacity": {"storage": "1Gi"}, "hostPath": {"path": "/other"}}
-    cluster.create(build("v1", "PersistentVolume", "own", namespace="", spec=spec))
+    cluster.create(build("v1", "PersistentVolume", "own", namespace="", about=ALLOWED, spec=spec))
     cluster.kubectl("wait", "--for=jsonpath={.spec.volumeName}=own", "--namespace=shop", "pvc/data")
 
 

@@ -47,6 +47,7 @@ def start(folder, authority, store, *controllers):
     config = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration", "resources": resources}
     (folder / "encryption.json").write_text(json.dumps(config))
     api_flags = [f"--encryption-provider-config={folder}/encryption.json", "--enable-bootstrap-token-auth"]
+    api_flags.append("--allow-privileged")
     controller_flags = [
         "--controllers=serviceaccount-token-controller,root-ca-certificate-publisher-controller",
         *(f"--controllers={name}-controller" for name in controllers),
@@ -88,6 +89,7 @@ def prepare(folder, snapshot, **options):
     network = {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]}
     topology = {"directory": str(folder), "remote": {}, "network": network, "pools": {"web": {"token_version": 2}}}
     topology |= {"versions": {"kubernetes": "1.37.1"}, "hosts": {}, "api": {"virtual_address": ""}, "addons": []}
+    topology |= {"name": "staging", "isolation": {"mode": "auto"}}
     places = dict.fromkeys(("snapshot_directory", "archive_directory"), str(snapshot.parent))
     arguments = {
         "snapshot": "latest",
@@ -101,6 +103,7 @@ def prepare(folder, snapshot, **options):
         {"quorate.kubernetes.restore_source": {**arguments, "state": "checked", "confirmed": True}},
         {"quorate.kubernetes.restore_source": arguments, "register": "source"},
         {"command": f"cp {{{{ source.path }}}} {folder}/prepared.db"},
+        {"copy": {"content": "{{ source.notes | to_json }}", "dest": f"{folder}/notes.json"}},
     ]
     play = {"hosts": "localhost", "gather_facts": False, "vars": {"cluster_topology": topology}, "tasks": tasks}
     (folder / "play.yml").write_text(json.dumps([play]))

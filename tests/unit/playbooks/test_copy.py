@@ -23,7 +23,7 @@ def test_empty_hosts_become_a_copy_that_gets_nothing_of_the_original(tmp_path):
 
     copy = Cluster(tmp_path / "staging", masters=1)
     copy.add_workers(1)
-    copy.variables.update(cluster_name="staging", restore_copy_passphrase=PASSPHRASE)
+    copy.variables.update(cluster_name="staging", cluster_isolation="enforce", restore_copy_passphrase=PASSPHRASE)
     options = "--extra-vars=restore_copy_of=../../production/inventory/snapshots restore_snapshot=latest"
     refused = copy.playbook("restore", options)
     assert (refused.code, refused.calls) == (2, [])
@@ -38,3 +38,9 @@ def test_empty_hosts_become_a_copy_that_gets_nothing_of_the_original(tmp_path):
     assert len(public_parts) == 4
     assert [part for part in public_parts if part.decode().splitlines()[2] in sent] == []
     assert PASSPHRASE not in sent + run.output
+    assert "is ISOLATED" in run.output
+
+    copy.variables["cluster_isolation"] = "auto"
+    copy.add_workers(1)
+    refused = copy.playbook("site", "--limit=w0002")
+    assert (refused.code, "Its pods are isolated" in refused.output) == (2, True), refused.output

@@ -50,6 +50,8 @@ def test_inventory_of_its_own_is_accepted(tmp_path, settings):
         ({"cluster_name": "production"}, "the name of the original"),
         ({"cluster_cloud_provider": "external"}, "cloud controller manager"),
         ({"cluster_network": "none"}, "your CNI"),
+        ({"restore_copy_keeps": ["agent"]}, "restore_copy_keeps"),
+        ({"restore_copy_keeps": ["daemonsets/*/agent"]}, "restore_copy_keeps"),
         ({"restore_copy_starts": [""]}, "restore_copy_starts"),
         ({"restore_from": "members"}, "from a snapshot"),
         ({"restore_copy_of": "../absent"}, "does not exist"),

@@ -52,6 +52,7 @@ def fit(original, tmp_path):
             "controller_manager_flags": {},
             "encrypted_resources": ["secrets"],
             "copy_addresses": [],
+            "copy_keeps": [],
             "copy_passphrase": "of the archive",
             "copy_pki_passphrase": "of the keys",
             "copy_starts": [],

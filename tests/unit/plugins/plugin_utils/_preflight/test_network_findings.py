@@ -90,6 +90,13 @@ def test_findings_about_a_master(settings, observation, words):
     assert found == ([(ERROR, ("m1",), True)] if words else [])
 
 
+@pytest.mark.parametrize(("mode", "refused"), [("auto", [("m1", "w1")]), ("enforce", []), ("none", [])])
+def test_isolation_ends_only_if_the_inventory_says_so(mode, refused):
+    observations = {"w1": {"components": {"pod-isolation": {}}}, "w2": observed()}
+    facts = PreflightFacts(fact(cluster_isolation=mode), observations, witness_components={"m1": ["pod-isolation"]})
+    assert [finding.hosts for finding in _network_findings.check_isolation(facts)] == refused
+
+
 def test_new_master_may_find_the_address_on_another_one():
     masters = {
         "m1": observed(virtual_address={**FREE, "owner": "02:00:00:00:00:01"}),
