@@ -4,7 +4,7 @@
 # Manual: docs/backup.md#make-a-backup
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_needs: etcd, __cluster_purpose: upkeep, __cluster_saves_keys: true}
+  vars: {__cluster_needs: etcd, __cluster_purpose: upkeep, __cluster_saves_keys: true, __cluster_playbook: {waits_for_lock: true}}
 
 - name: Read the data of the members, if etcd has no quorum
   hosts: "{{ [] if lookup('quorate.kubernetes.plan', 'survey.with_quorum') else lookup('quorate.kubernetes.plan', 'cluster.etcd') }}"

@@ -5,7 +5,7 @@
 # Manual: docs/backup.md#test-a-backup-with-a-drill
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_needs: etcd, __cluster_purpose: upkeep}
+  vars: {__cluster_needs: etcd, __cluster_purpose: upkeep, __cluster_playbook: {waits_for_lock: true}}
 
 - name: Test a backup
   hosts: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"

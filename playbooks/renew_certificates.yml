@@ -5,7 +5,7 @@
 # Manual: docs/certificates.md#renew-certificates-now
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
-  vars: {__cluster_needs: hosts}
+  vars: {__cluster_needs: hosts, __cluster_playbook: {waits_for_lock: true}}
 
 - name: Renew certificates
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"

@@ -26,6 +26,12 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Take the run lock, if the run has waited for it
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.cluster
+        tasks_from: lock_again
+      when: lookup('quorate.kubernetes.plan', 'has_waited')
+
     - name: Check the inventory again, including spares that have become members
       ansible.builtin.include_role:
         name: quorate.kubernetes.cluster

@@ -11,6 +11,7 @@ import secrets
 import shutil
 import time
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -31,7 +32,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import (
     _holder,
     _lock_directory,
     _renewer,
+    _run_lock,
     _ssh_key,
+    _waiting,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock._lock_directory import LockDirectory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
@@ -90,6 +93,15 @@ class ActionModule(_host_action.HostAction):
 
         self._use_pipelining()
         answer, asked_at = self._wait_for_claim(claim, host=host)
+        if answer.holder:
+            other_run = f"Another run is at work on this cluster: {answer.holder} (as {host} says)"
+            if not arguments["update"] or not _waiting.get_seconds_left():
+                raise _base.Refused(
+                    f"{other_run}. Wait for that run or stop it, and then run again. Nothing was changed."
+                )
+            self._display.display(_waiting.describe(other_run))
+            self._give_way(lock, claim, task_vars)
+            return {"enough": True}
         lock.save_answer(host, answer, asked_at=asked_at)
         if answer.error:
             # The host is not asked again, because it may have refused a password.
@@ -165,7 +177,7 @@ class ActionModule(_host_action.HostAction):
     def _wait_for_claim(self, claim: _claim.Claim, *, host: str) -> tuple[_claim.Answer, float]:
         """Ask a host for the claim. Return its answer, and when it was asked.
 
-        If another run has a claim, wait until that expires. Fail as soon as a renewal shows that the other run lives.
+        If another run has a claim, wait until that expires. Stop as soon as a renewal shows that the other run lives.
         """
         deadline = time.monotonic() + _claim.LIFE_SECONDS + _claim.RENEWAL_SECONDS
         first_answer = None
@@ -181,11 +193,16 @@ class ActionModule(_host_action.HostAction):
                     f"If that run has died, its lock expires within {_claim.LIFE_SECONDS} s."
                 )
             elif answer != first_answer or time.monotonic() > deadline:
-                raise _base.Refused(
-                    f"Another run is at work on this cluster: {answer.holder} (as {host} says). "
-                    "Wait for that run or stop it, and then run again. Nothing was changed."
-                )
+                return answer, asked_at
             time.sleep(1)
+
+    def _give_way(self, lock: LockDirectory, claim: _claim.Claim, task_vars: Mapping[str, Any]) -> None:
+        """Give back what this run has of the lock, and wait for the other run. The playbook then begins again."""
+        _end_claims(lock)
+        directory = _cluster_topology.get_topology(task_vars)["directory"]
+        _run_lock.release(Path(directory), process=_ansible.get_ansible_pid())
+        _waiting.wait_for_host(lambda: self._run_script(_claim.build_script(claim, "look"), remembers=False))
+        _memory.forget_after_wait()
 
     def _run_script(self, script: bytes, *, seconds: int = ANSWER_SECONDS, remembers: bool = True) -> _claim.Answer:
         try:
@@ -214,12 +231,17 @@ class ActionModule(_host_action.HostAction):
             plan = _run_plan.load()
             left = plan.postponed.hosts if plan.cluster.has_window else ()
             lock.finish(absent=sorted({*absent, *left}), has_window_ended=bool(left))
-        with contextlib.ExitStack() as stack:
-            paths = [lock.get_renewer_file(host) for host in lock.find_held_hosts()]
-            files = [stack.enter_context(path.open("r+b")) for path in paths]
-            shutil.rmtree(lock.path, ignore_errors=True)
-            # Wait until the renewers have ended, because a CI job may kill all processes as soon as Ansible has.
-            wait_until(lambda: all(map(try_lock, files)), timeout=RELEASE_SECONDS, poll=_renewer.POLL_SECONDS)
+        _end_claims(lock)
+
+
+def _end_claims(lock: LockDirectory) -> None:
+    """Have the renewers release their claims."""
+    with contextlib.ExitStack() as stack:
+        paths = [lock.get_renewer_file(host) for host in lock.find_held_hosts()]
+        files = [stack.enter_context(path.open("r+b")) for path in paths]
+        shutil.rmtree(lock.path, ignore_errors=True)
+        # Wait until the renewers have ended, because a CI job may kill all processes as soon as Ansible has.
+        wait_until(lambda: all(map(try_lock, files)), timeout=RELEASE_SECONDS, poll=_renewer.POLL_SECONDS)
 
 
 def _require_majority(lock: LockDirectory, *, wait: bool) -> None:

@@ -50,7 +50,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _versions,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock, _waiting
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import (
@@ -226,6 +226,22 @@ def _fetch_from_backup_storage(
     )
 
 
+class _MustWait(Exception):
+    """Another run of this machine has the cluster directory, and this one has time to wait."""
+
+    def __init__(self, other_run: str, directory: Path) -> None:
+        super().__init__(other_run)
+        self.directory = directory
+
+
+def _give_way(directory: str) -> None:
+    """Raise _MustWait if another run has the cluster directory, unless this run may not wait."""
+    if not directory or not _waiting.get_seconds_left():
+        return
+    if other_run := _run_lock.describe_other_run(Path(directory), process=_ansible.get_ansible_pid()):
+        raise _MustWait(other_run, Path(directory))
+
+
 class ActionModule(_base.LocalAction):
     """Check the inventory and all variables, return the topology of the cluster, and begin the plan of the run."""
 
@@ -233,6 +249,14 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC = ARGUMENT_SPEC
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        while True:
+            try:
+                return self._check_and_begin(arguments, task_vars)
+            except _MustWait as wait:
+                self._display.display(_waiting.describe(str(wait)))
+                _waiting.wait_for_directory(wait.directory, process=_ansible.get_ansible_pid())
+
+    def _check_and_begin(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         groups = {name: list(hosts) for name, hosts in task_vars["groups"].items()}
         hosts = _list_cluster_hosts(groups)
         refuse = functools.partial(_build_failure, hosts=hosts, arguments=arguments)
@@ -258,6 +282,10 @@ class ActionModule(_base.LocalAction):
         )
         if problems:
             return refuse(problems)
+        if arguments["playbook"].get("waits_for_lock") and not parsed.problems and not self._task.check_mode:
+            _waiting.set_timeout(parsed.inventory.get_setting("cluster_lock_timeout"))
+            # Before pki is read, which the other run may be changing.
+            _give_way(state_directory)
         remote, remote_warnings, problems = _fetch_from_backup_storage(parsed, arguments, directory=state_directory)
         if problems:
             return refuse(problems)
@@ -433,6 +461,7 @@ class ActionModule(_base.LocalAction):
         if state.arguments["lock"] and directory and not self._task.check_mode:
             lock_problem = _run_lock.acquire(Path(directory), process=_ansible.get_ansible_pid())
             if lock_problem:
+                _give_way(directory)
                 return {"failed": True, "msg": lock_problem}
             if state.store:
                 _authority.keep_out_of_git(state.store.directory)
@@ -442,6 +471,7 @@ class ActionModule(_base.LocalAction):
         with _memory.edit() as memory:
             memory.secrets = _memory.derive_secrets(state.store) if state.store else []
             memory.is_outdated = state.has_unknown_addresses
+            memory.has_waited = False
             memory.pki = _pki_summary.summarize(state.store) if state.store else _pki_summary.PkiSummary()
             memory.installed = _versions.infer_from_checksums(state.checksums)
         pool_kinds = _pool_settings.list_pool_kinds(

@@ -14,6 +14,7 @@ description:
   - A part that is not decided has no hosts. An unknown field is an error, also in a syntax check.
   - The field C(left_out) has the workers that have failed so far, and that the run goes on without. No other list has them.
   - The field C(has_outdated_records) is true if the cluster had newer records than the topology was computed from.
+  - The field C(has_waited) is true if the run has waited for another one, and has to take the run lock again.
   - The field C(contact_report) has the lines that say why the run cannot log in to some hosts, and what helps.
   - The field C(run.earlier_hosts) has the hosts that come before this one, where a step or a play takes one after the other.
   - C(plugins/plugin_utils/_run/_model.py) describes the other fields.
@@ -70,6 +71,8 @@ class LookupModule(LookupBase):
             return [_run_plan.get_left_out(variables or {})]
         if terms == ["has_outdated_records"]:
             return [_memory.read().is_outdated]
+        if terms == ["has_waited"]:
+            return [_memory.read().has_waited]
         if terms == ["contact_report"]:
             return [_contact.add_report("")]
         if terms == ["run.earlier_hosts"]:

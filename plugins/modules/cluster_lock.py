@@ -35,6 +35,7 @@ options:
   state:
     description:
       - V(claimed) takes the claim on one host. It fails if another run holds it, but not if the host is unreachable.
+        A playbook that may wait gives its claims back in place of failing, and waits for the other run. This needs O(update).
       - V(held) fails if the run has asked for the run lock, and does not hold it on a majority of the hosts now.
       - V(read) only reads the records of one host.
       - V(released) stores the cluster records, records that the run has finished, and gives all claims back.

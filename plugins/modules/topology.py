@@ -130,6 +130,10 @@ options:
         description: Internal. The host whose maintenance it ends.
         type: str
         default: ""
+      waits_for_lock:
+        description: Internal. Whether it waits for another run, for up to C(cluster_lock_timeout) seconds.
+        type: bool
+        default: false
   provisional:
     description:
       - Whether the run reads the cluster records next. It then computes the topology again if O(needs_addresses) is not met.

@@ -1,27 +1,84 @@
-"""A systemd timer on the control node renews the certificates."""
+"""Systemd timers on the control node renew the certificates, and wait for each other and for other runs."""
 
 from __future__ import annotations
 
 import json
 import ssl
-from collections.abc import Mapping
+import time
+from collections.abc import Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
 from tests.cluster import control_node
 from tests.cluster.inventory import link_inventory
+from tests.cluster.playbook import assert_ok, run_playbook
+from tests.cluster.wait import wait_until
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 SCHEDULE_COMMAND = f"{control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook --inventory={control_node.INVENTORY} quorate.kubernetes.schedule_renewal --become"
 REPORT_UNIT = "[Service]\nType=oneshot\nExecStart=/usr/bin/touch /run/reported\n"
+SHORT_LIMIT_SECONDS = 90
 
 
-def test_timer_renews_certificates_and_reports_failures(
-    inventory: Path, tmp_path: Path, addresses: Mapping[str, str]
-) -> None:
-    control_node.create(tmp_path, inventory=link_inventory(inventory, tmp_path / "inventory"), programs=[])
+@pytest.fixture(scope="module", autouse=True)
+def node(inventory: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
+    folder = tmp_path_factory.mktemp("control")
+    control_node.create(folder, inventory=link_inventory(inventory, folder / "inventory"), programs=[])
+    yield
+    control_node.remove(folder)
+
+
+def read_journal(unit: str) -> str:
+    return control_node.run_command(f"journalctl --unit={unit} --output=cat")
+
+
+def read_property(unit: str, name: str) -> str:
+    return control_node.run_command(f"systemctl show --value --property={name} {unit}.service").strip()
+
+
+def test_timers_that_start_together_outlast_a_run_of_another_control_node(inventory: Path, tmp_path: Path) -> None:
+    units = ("quorate-backup", "quorate-renew")
+    for playbook in ("schedule_backup", "schedule_renewal"):
+        control_node.run_command(f"{SCHEDULE_COMMAND.replace('schedule_renewal', playbook)} -e pki_timer_check=false")
+    for unit in units:
+        control_node.run_command(
+            f"sed -i '/^TimeoutStartSec/s/=.*/={SHORT_LIMIT_SECONDS}/' /etc/systemd/system/{unit}.service"
+        )
+    control_node.run_command("systemctl daemon-reload")
+    hook = [
+        {"ansible.builtin.file": {"path": str(tmp_path / "paused"), "state": "touch"}},
+        {"ansible.builtin.wait_for": {"path": str(tmp_path / "go"), "timeout": 900}},
+    ]
+    on_this_machine = {"delegate_to": "localhost", "vars": {"ansible_become": False}}
+    (tmp_path / "pause.yml").write_text(json.dumps([{**task, **on_this_machine} for task in hook]), encoding="utf-8")
+    hooks = json.dumps({"cluster_hooks": {"before_run": str(tmp_path / "pause.yml")}})
+
+    with ThreadPoolExecutor() as pool:
+        site = pool.submit(run_playbook, "site", f"--extra-vars={hooks}", inventory=inventory)
+        try:
+            wait_until("the hook", lambda: (tmp_path / "paused").exists() or site.done(), within=600)
+            assert not site.done(), site.result().last_lines
+            control_node.run_command(f"systemctl start --no-block {' '.join(units)}")
+            time.sleep(SHORT_LIMIT_SECONDS + 10)
+            for unit in units:
+                assert read_property(unit, "ActiveState") == "activating", read_journal(unit)
+        finally:
+            (tmp_path / "go").touch()
+    assert_ok(site.result())
+
+    for unit in units:
+        wait_until(
+            f"the end of {unit}", lambda unit=unit: read_property(unit, "ActiveState") != "activating", within=600
+        )
+        assert read_property(unit, "Result") == "success", read_journal(unit)
+        assert "Another run is at work on this cluster: site" in read_journal(unit)
+    assert "save snapshot" in read_journal("quorate-backup")
+
+
+def test_timer_renews_certificates_and_reports_failures(addresses: Mapping[str, str]) -> None:
     control_node.run_command(f"printf '{REPORT_UNIT}' > /etc/systemd/system/report.service")
     variables = {
         "pki_renewal_arguments": ["--extra-vars=pki_renew=kubelet"],
@@ -47,4 +104,3 @@ def test_timer_renews_certificates_and_reports_failures(
         f"mv /srv/pki-backup {control_node.INVENTORY}/pki; {SCHEDULE_COMMAND} --extra-vars=pki_renewal_timer=false"
     )
     assert "quorate-renew" not in control_node.run_command("ls /etc/systemd/system; systemctl list-timers --all")
-    control_node.remove(tmp_path)

@@ -183,6 +183,7 @@ RULES: Mapping[str, ValueRule] = {
     ),
     "cluster_api_virtual_router_id": _require_range("a number", 0, 255),
     "cluster_history_length": _require_range("a number of runs", 1),
+    "cluster_lock_timeout": _require_range("a number of seconds", 0),
     "cluster_remote_keep": _RETENTION,
     "cluster_size": _require_range("a number of nodes", 0),
     "cluster_window_end": ValueRule(_window_end.FORMS, _window_end.is_time),

@@ -30,8 +30,11 @@ LIFE_SECONDS = 60
 
 SAVED = "saved"
 
-Verb = Literal["read", "take", "renew", "release"]
-"""C(read) and C(take) return the document with the records of the cluster. C(read) claims nothing."""
+Verb = Literal["read", "look", "take", "renew", "release"]
+"""C(read) and C(take) return the document with the records of the cluster. C(read) and C(look) claim nothing.
+
+C(look) only says whether the claim would be granted.
+"""
 
 # The lines of a claim: the uptime at its last renewal, its holder, and a digest of each of its workers or "*".
 _SCRIPT = """
@@ -69,6 +72,10 @@ claim() {
             return
         fi
     done
+    if [ "$verb" = look ]; then
+        echo claim granted
+        return
+    fi
     [ "$verb" = renew ] || show
     if [ -n "$compares" ] && [ "$(cat "$records" 2>/dev/null)" != "$former" ]; then
         show

@@ -32,18 +32,32 @@ def acquire(directory: Path, *, process: int) -> str:
 
     A read-only directory has no lock, so that users without write permission can run playbooks.
     """
+    with lock_exclusively(directory):
+        if other_run := describe_other_run(directory, process=process):
+            return f"{other_run}. Wait for that run or stop it, and then run again. Nothing was changed."
+        _git.ignore(directory, f"{NAME}*")
+        _write_holder(directory / NAME, process=process)
+    return ""
+
+
+def release(directory: Path, *, process: int) -> None:
+    """Give the lock back before the process ends, if it has it."""
     path = directory / NAME
     with lock_exclusively(directory):
-        holder = _read_holder(path)
-        pid = holder.get("process")
-        if isinstance(pid, int) and pid > 0 and pid != process and is_running(pid, start_time=holder.get("started")):
-            return (
-                f"Another run is at work on {directory}: process {pid} of {holder.get('user')} on this machine, "
-                f"since {holder.get('since')} ({path}). "
-                "Wait for that run or stop it, and then run again. Nothing was changed."
-            )
-        _git.ignore(directory, f"{NAME}*")
-        _write_holder(path, process=process)
+        if _read_holder(path).get("process") == process:
+            path.unlink()
+
+
+def describe_other_run(directory: Path, *, process: int) -> str:
+    """Say which other run has the lock. Return an empty text if none has."""
+    path = directory / NAME
+    holder = _read_holder(path)
+    pid = holder.get("process")
+    if isinstance(pid, int) and pid > 0 and pid != process and is_running(pid, start_time=holder.get("started")):
+        return (
+            f"Another run is at work on {directory}: process {pid} of {holder.get('user')} on this machine, "
+            f"since {holder.get('since')} ({path})"
+        )
     return ""
 
 

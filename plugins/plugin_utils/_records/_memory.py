@@ -33,6 +33,7 @@ class Memory:
         unverified: The hosts that have returned another document.
         silent: The hosts that have not answered, each with the reason.
         is_outdated: Whether the topology has to be computed again, because it lacks addresses or records have changed.
+        has_waited: Whether the run has given its claims back to wait for another run, and has to take the lock again.
         pki: The CAs and keys in pki_directory.
         reports: What hosts have answered to the module witness.
         validated_run: The ID of the claim under which the checkout was validated.
@@ -50,6 +51,7 @@ class Memory:
     unverified: list[str] = dataclasses.field(default_factory=list)
     silent: dict[str, str] = dataclasses.field(default_factory=dict)
     is_outdated: bool = False
+    has_waited: bool = False
     pki: _pki_summary.PkiSummary = dataclasses.field(default_factory=_pki_summary.PkiSummary)
     reports: list[_host_report.HostReport] = dataclasses.field(default_factory=list)
     validated_run: str = ""
@@ -86,6 +88,11 @@ def refresh_pki(store: _authority.AuthorityStore) -> None:
             memory.checked = True
 
 
+def forget_after_wait() -> None:
+    """Forget what the hosts have said before the run has waited for another one."""
+    _write(Memory(is_outdated=True, has_waited=True))
+
+
 def merge_signed(offered: str, stored: str) -> str:
     """Merge the signed document that this run offers with the one that another run has stored on a host meanwhile."""
     memory = read()
@@ -114,6 +121,10 @@ def edit() -> Iterator[Memory]:
     """Yield the state, and store it at the end of the block, unless that raises an exception."""
     memory = read()
     yield memory
+    _write(memory)
+
+
+def _write(memory: Memory) -> None:
     values = dataclasses.asdict(memory)
     values["findings"] = [(finding.kind.name, finding.what, finding.remedy) for finding in memory.findings]
     _run_folder.write("records", values)

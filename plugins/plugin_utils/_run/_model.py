@@ -40,6 +40,7 @@ class Playbook:
     needs_all_members: bool = False  # likewise, while a member of etcd is
     takes_out: str = ""  # the host that it takes out for maintenance
     brings_back: str = ""  # the host whose maintenance it ends
+    waits_for_lock: bool = False  # whether it waits for another run, for cluster_lock_timeout
 
 
 @dataclasses.dataclass(frozen=True)

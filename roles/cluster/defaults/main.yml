@@ -72,6 +72,9 @@ cluster_state_directory: ""
 # Whether a run restarts etcd members and API servers only while it holds the run lock on a majority of the masters and members.
 cluster_lock_majority: true
 
+# Seconds that backup, drill and renew_certificates wait for another run. With 0 they are refused at once, like the other playbooks.
+cluster_lock_timeout: 1800
+
 # Masters and etcd members that are lost for good. A run then continues although the inventory lacks them, or although no master can confirm that
 # the inventory and pki are up to date. Set it for one run only. See docs/team.md.
 cluster_lost_hosts: []

@@ -107,6 +107,12 @@ argument_specs:
           - Turn it off for one run, if most of them are unreachable and no other run is in progress. See docs/team.md.
         type: bool
         default: true
+      cluster_lock_timeout:
+        description:
+          - Seconds that C(backup), C(drill) and C(renew_certificates) wait for another run. With V(0) they are refused at once, like the other playbooks.
+          - Their timers wait 12 hours, unless their arguments set this variable. See docs/team.md.
+        type: int
+        default: 1800
       cluster_events_store:
         description:
           - Where Events are stored. V(shared) is the etcd of all other objects. V(separate) is a second etcd on the same hosts.

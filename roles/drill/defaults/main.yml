@@ -6,7 +6,6 @@ drill_snapshot: latest
 drill_timeout: 600
 
 # Timer on the control node that runs drill: whether the playbook schedule_drill installs or removes it, and when it runs.
-# Only one run at a time holds the run lock, and the other timers start at midnight.
 drill_timer: true
 drill_schedule: Tue 10:00
 

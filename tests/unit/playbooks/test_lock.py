@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import contextlib
 import re
+import subprocess
 import threading
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _run_lock
 from tests import claims
 from tests.bench.played.cluster import Cluster
+from tests.cluster.wait import wait_until
 
 HOLDER = {"user": "anna", "machine": "laptop", "playbook": "upgrade", "since": "noon"}
 
@@ -75,3 +78,54 @@ def test_minority_restarts_nothing_unless_it_is_told_to_and_history_lists_it(clu
     report = cluster.playbook("history").ok().output
     assert len(re.findall(r"Z site, by ", report)) == report.count("  finished at ") == 2
     assert "restarted kube-apiserver on m1, m2, m3 (changed: /etc/systemd/system/kube-apiserver.service)" in report
+
+
+WAITS = "This run waits for it"
+
+
+def wait_for_output(cluster, run, text):
+    log = cluster.folder / "output.log"
+    wait_until(text, lambda: run.done() or text in log.read_text(), within=600)
+    assert not run.done(), run.result().output
+
+
+@pytest.mark.parametrize("playbook", ["backup", pytest.param("renew_certificates", marks=pytest.mark.long)])
+def test_playbook_of_a_timer_waits_for_a_run_of_this_machine(cluster, playbook):
+    (cluster.folder / "output.log").write_text("")
+    with ThreadPoolExecutor() as pool, subprocess.Popen(["sleep", "3600"]) as other:
+        try:
+            assert _run_lock.acquire(cluster.inventory, process=other.pid) == ""
+            run = pool.submit(cluster.playbook, playbook)
+            wait_for_output(cluster, run, WAITS)
+            assert claims_of(cluster) == []
+        finally:
+            other.kill()
+    assert run.result().ok().calls
+
+
+@pytest.mark.long
+def test_backup_holds_nothing_while_it_waits_and_takes_in_what_the_other_run_has_recorded(cluster):
+    (cluster.folder / "output.log").write_text("")
+    record = cluster.inventory / "cluster_versions.txt"
+    content = record.read_text()
+    with ThreadPoolExecutor() as pool, contextlib.ExitStack() as later:
+        # m1 has lost its claim, as after a reboot.
+        with other_run(cluster, "m2"):
+            run = pool.submit(cluster.playbook, "backup")
+            wait_for_output(cluster, run, f"(as m2 says). {WAITS}")
+            wait_until("the release", lambda: not (cluster.inventory / _run_lock.NAME).exists(), within=600)
+            assert claims_of(cluster) == ["other"]
+            later.enter_context(other_run(cluster, "m1"))
+        wait_for_output(cluster, run, f"(as m1 says). {WAITS}")
+        record.unlink()
+    assert "save snapshot" in run.result().ok().output
+    assert (record.read_text(), claims_of(cluster)) == (content, [])
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seconds", [0, 20])
+def test_drill_is_refused_when_its_time_is_over(cluster, seconds):
+    with other_run(cluster, "m1"):
+        run = cluster.playbook("drill", f"--extra-vars=cluster_lock_timeout={seconds}")
+    assert (run.code, run.calls, WAITS in run.output) == (2, [], bool(seconds))
+    assert "Wait for that run or stop it" in run.output

@@ -48,6 +48,9 @@ __pki_timer_settings:
   # For rclone, and for what SSH, a vault script or an external signer call.
   PATH: "{{ lookup('ansible.builtin.env', 'PATH') | split(':') | select('abs') | unique(case_sensitive=true) | join(':') }}"
 
+# Long enough for an upgrade that takes all night. The arguments of the user come later, and take precedence.
+__pki_timer_options: [--extra-vars=cluster_lock_timeout=43200]
+
 __pki_timer_trial:
   - --check
   - "--extra-vars={{ {'__pki_timer_needs': __pki_timer_has | reject('in', __pki_timer.can_do_without | default([])) | list} | to_json }}"
