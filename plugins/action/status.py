@@ -131,6 +131,7 @@ def collect_facts(
     issuers = {name: store.read_issuer(name) for name in ca_names}
     memory = _memory.read()
     drill = memory.document.drill
+    backup_files = _list_backup_files(arguments["backup_directory"])
     return _status_model.ClusterFacts(
         now=now,
         topology=topology,
@@ -140,7 +141,8 @@ def collect_facts(
         authorities={name: issuer.not_after for name, issuer in issuers.items() if issuer},
         rotations=tuple(_rotation.read_unfinished(store)),
         cut_off=tuple(_rotation_repair.find_cut_off_processes(store, topology, observations)),
-        snapshot=_find_local_snapshot_time(arguments["backup_directory"]),
+        snapshot=_status_model.find_newest_snapshot_time(backup_files),
+        snapshot_with_keys=_status_model.find_newest_backup_time(backup_files),
         backup=memory.document.backup["time"],
         backup_has_keys=memory.document.backup["keys"],
         drill=_status_model.DrillState(drill["time"], drill["snapshot"], drill["begun"]),
@@ -177,14 +179,14 @@ def _parse_host(topology: Topology, name: str, variables: Mapping[str, Any]) -> 
     return dataclasses.replace(host, contact=_contact.read_problem(name)) if host.problem else host
 
 
-def _find_local_snapshot_time(backup_directory: str | None) -> float:
+def _list_backup_files(backup_directory: str | None) -> list[str]:
     if not backup_directory:
-        return 0.0
+        return []
     file_names = []
     for directory in (backup_directory, _snapshot_files.make_hidden_path(backup_directory)):
         if os.path.isdir(directory):
             file_names.extend(os.listdir(directory))
-    return _status_model.find_newest_snapshot_time(file_names)
+    return file_names
 
 
 def _build_settings(

@@ -22,7 +22,7 @@ extends_documentation_fragment:
 options:
   backup_days:
     description:
-      - Days after which the last etcd snapshot is too old.
+      - Days after which the last backup, the last upload of a member, or the last backup of a volume is too old.
     type: int
     default: 7
   backup_directory:

@@ -114,5 +114,5 @@ def describe_backup(timer: str | None, *, members_upload: bool, remedy: str) -> 
     if timer:
         return f"the timer {timer} takes them off the hosts"
     if members_upload:
-        return "the etcd members upload their snapshots to the backup storage"
+        return f"the etcd members upload their snapshots, but no timer on this control node runs backup: {remedy}"
     return f"no timer on this control node takes them off the hosts: {remedy}"

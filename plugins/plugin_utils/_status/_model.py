@@ -308,6 +308,7 @@ class ClusterFacts:
         rotations: CAs and keys whose rotation has not ended.
         cut_off: processes that run with a CA that a rotation has dropped.
         snapshot: time of the newest snapshot on the control node, in seconds since the epoch; 0 if there is none.
+        snapshot_with_keys: time of the newest one there that was saved together with an archive of the keys.
         backup: time of the last good run of the playbook backup, as the cluster has recorded it; 0 if there is none.
         backup_has_keys: whether that run has saved the CAs and keys.
         drill: the drills of the latest backup.
@@ -329,6 +330,7 @@ class ClusterFacts:
     rotations: tuple[str, ...] = ()
     cut_off: tuple[_rotation_repair.CutOffProcesses, ...] = ()
     snapshot: float = 0.0
+    snapshot_with_keys: float = 0.0
     backup: float = 0.0
     backup_has_keys: bool = False
     drill: DrillState = DrillState()
@@ -376,3 +378,10 @@ def parse_time(value: Any) -> float:
 def find_newest_snapshot_time(names: Iterable[Any]) -> float:
     """Return the time of the newest snapshot, by the names of the files; 0 if there is none."""
     return max((_timestamp.parse_timestamp(str(name), suffix=".db") or 0.0 for name in names), default=0.0)
+
+
+def find_newest_backup_time(names: list[str]) -> float:
+    """Return the time of the newest snapshot that has an archive of the keys from the same hour; 0 if there is none."""
+    snapshots = filter(None, (_timestamp.parse_timestamp(name, suffix=".db") for name in names))
+    archives = list(filter(None, (_timestamp.parse_timestamp(name, suffix=".pki.vault") for name in names)))
+    return max((saved for saved in snapshots if any(abs(saved - other) < 3600 for other in archives)), default=0.0)

@@ -77,6 +77,7 @@ def _build_notes(facts: ClusterFacts) -> list[dict[str, str]]:
     notes.extend(_hardening.build_sandbox_notes(is_strict=facts.topology["sandbox"]["is_strict"]))
     reserves_by_default = facts.topology["scale"]["node_protection"]
     notes.extend(_reservation_notes.build_notes(facts.machines, reserves_by_default=reserves_by_default))
+    notes.extend(_backups.build_notes(facts))
     notes.extend(_volume_backups.build_notes(facts))
     return notes
 

@@ -30,7 +30,7 @@ argument_specs:
         default: true
       drill_schedule:
         description:
-          - When the timer runs, as C(OnCalendar) of systemd. Choose a time at which no other run holds the run lock.
+          - When the timer runs, as C(OnCalendar) of systemd.
         type: str
         default: Tue 10:00
       drill_unit:

@@ -124,13 +124,19 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot upload its snapshots of etcd."
           runbook_url: docs/alerts.md#etcduploadfailed
+      - alert: EtcdUploadOld
+        expr: >-
+          quorate_component_active{name="etcd-upload"}
+          unless on (instance) quorate_etcd_upload_time_seconds > time() - 5 * 86400
+        for: 48h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last upload of {{ $labels.instance }} is older than a week, or there is none."
+          runbook_url: docs/alerts.md#etcduploadold
       - alert: BackupOld
         expr: >-
           absent(quorate_backup_time_seconds > time() - 6 * 86400)
-          unless on () (
-          avg_over_time(quorate_component_active{name="etcd-upload"}[1h]) >= 0.5
-          and on (instance) quorate_etcd_snapshot_time_seconds > time() - 6 * 86400
-          )
         for: 24h
         labels:
           severity: warning

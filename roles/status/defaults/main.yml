@@ -6,7 +6,7 @@ status_directory: "{{ cluster_topology.directory }}/status"
 # Seconds to wait until nothing is broken. 0 reports at once.
 status_wait: 0
 
-# Days after which the last etcd snapshot is too old.
+# Days after which the last backup, the last upload of a member, or the last backup of a volume is too old.
 status_backup_days: 7
 
 # Days after which the last passed drill is too old. 0 means never. A cluster without any drill gets no warning.

@@ -23,7 +23,7 @@ argument_specs:
         default: 0
       status_backup_days:
         description:
-          - Days after which the last etcd snapshot, or Velero's last backup of a volume, is too old.
+          - Days after which the last backup, the last upload of a member, or Velero's last backup of a volume, is too old.
         type: int
         default: 7
       status_drill_days:

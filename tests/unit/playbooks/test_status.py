@@ -92,6 +92,7 @@ class Status:
         self.inventory = folder / "inventory"
         (self.inventory / "snapshots").mkdir(parents=True)
         (self.inventory / "snapshots/20260101T000000Z.db").touch()
+        (self.inventory / "snapshots/20260101T000000Z.pki.vault").touch()
         collection = folder / "ansible_collections/quorate/kubernetes"
         self._actions = collection / "plugins/action"
         self._actions.mkdir(parents=True)

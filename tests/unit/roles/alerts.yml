@@ -74,11 +74,12 @@ tests:
         eval_time: 169h
         exp_samples: [{labels: '{alertname="BackupOld"}', value: 1}]
 
-  - name: no backup is recorded, a member uploads for 30 hours, and then its storage is down
+  - name: a member uploads for 30 hours, and then its storage is down
     interval: 5m
     input_series:
       - {series: 'quorate_component_active{instance="m1", name="etcd-upload"}', values: 1x360 0x10 1 0x2 1 0x300}
       - {series: 'quorate_etcd_snapshot_time_seconds{instance="m1"}', values: 0+300x680}
+      - {series: 'quorate_backup_time_seconds{instance="m1"}', values: 0x680}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertname=~"Backup.*|EtcdUpload.*|Component.*", alertstate="firing"})
         eval_time: 30h30m
@@ -86,9 +87,6 @@ tests:
       - expr: count by (alertname) (ALERTS{alertname=~"Backup.*|EtcdUpload.*|Component.*", alertstate="firing"})
         eval_time: 32h
         exp_samples: [{labels: '{alertname="EtcdUploadFailed"}', value: 1}]
-      - expr: count by (alertname) (ALERTS{alertname="BackupOld", alertstate="firing"})
-        eval_time: 55h
-        exp_samples: [{labels: '{alertname="BackupOld"}', value: 1}]
 
   - name: the first drill fails, one passes, the next fails, and a host misses the last two
     interval: 5m

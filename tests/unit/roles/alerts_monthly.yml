@@ -38,3 +38,35 @@ tests:
       - expr: *old
         eval_time: 7d6h
         exp_samples: [{labels: '{schedule="never"}', value: 1}, {labels: '{schedule="stopped"}', value: 1}]
+
+  - name: uploads hide no missing backup
+    interval: 30m
+    input_series:
+      - {series: 'quorate_component_active{instance="m1", name="etcd-upload"}', values: 1x64}
+      - {series: 'quorate_etcd_snapshot_time_seconds{instance="m1"}', values: 0+1800x64}
+      - {series: 'quorate_etcd_upload_time_seconds{instance="m1"}', values: 0+1800x64}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertname=~"Backup.*|EtcdUpload.*", alertstate="firing"})
+        eval_time: 30h
+        exp_samples: [{labels: '{alertname="BackupOld"}', value: 1}]
+
+  - name: backup works, and of four members one uploads, one has stopped, one has never begun, and one no longer should
+    interval: 6h
+    input_series:
+      - {series: 'quorate_backup_time_seconds{instance="works"}', values: 0+21600x32}
+      - {series: 'quorate_component_active{instance="works", name="etcd-upload"}', values: 1x32}
+      - {series: 'quorate_etcd_upload_time_seconds{instance="works"}', values: 0+21600x32}
+      - {series: 'quorate_component_active{instance="stopped", name="etcd-upload"}', values: 1x32}
+      - {series: 'quorate_etcd_upload_time_seconds{instance="stopped"}', values: 60x32}
+      - {series: 'quorate_component_active{instance="never", name="etcd-upload"}', values: 1x32}
+      - {series: 'quorate_etcd_upload_time_seconds{instance="off"}', values: 60x32}
+    promql_expr_test:
+      - expr: &uploads count by (instance) (ALERTS{alertname=~"Backup.*|EtcdUpload.*", alertstate="firing"})
+        eval_time: 42h
+        exp_samples: []
+      - expr: *uploads
+        eval_time: 7d
+        exp_samples: [{labels: '{instance="never"}', value: 1}]
+      - expr: *uploads
+        eval_time: 7d6h
+        exp_samples: [{labels: '{instance="never"}', value: 1}, {labels: '{instance="stopped"}', value: 1}]

@@ -143,6 +143,8 @@ def facts(
             "etcd": EtcdState(**{"members": tuple(entries.values()), "spare": spare, **(etcd or {})}),
             "authorities": dict.fromkeys(("kubernetes", "etcd", "front_proxy"), NOW + 3000 * DAY),
             "snapshot": NOW - 3600,
+            "backup": NOW - 3600,
+            "backup_has_keys": True,
             **changes,
         }
     )

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _rotation_repair
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _findings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _backups, _findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
     ApiServerState,
     CertificateExpiry,
@@ -23,6 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model 
     NodeState,
     SystemWorkload,
     VxlanTunnel,
+    find_newest_backup_time,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import StatusFinding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
@@ -214,10 +215,14 @@ def test_healthy_cluster_has_no_findings() -> None:
             ["b backups: etcd-snapshot has failed on m2"],
             id="failed snapshot",
         ),
-        pytest.param({"snapshot": 0.0}, ["w backups: there is no etcd snapshot"], id="no backup"),
-        pytest.param({"snapshot": NOW - 9 * DAY}, ["w backups: the last etcd snapshot is 9 days old"], id="old backup"),
+        pytest.param({"snapshot": 0.0, "backup": 0.0}, ["w backups: there is no etcd snapshot"], id="no backup"),
         pytest.param(
-            {"snapshot": 0.0, "hosts": {"m2": {"snapshot": NOW - 60}}},
+            {"snapshot": NOW - 9 * DAY, "backup": NOW - 9 * DAY},
+            ["w backups: the last etcd snapshot is 9 days old"],
+            id="old backup",
+        ),
+        pytest.param(
+            {"snapshot": 0.0, "backup": 0.0, "hosts": {"m2": {"snapshot": NOW - 60}}},
             ["w backups: there is no backup; the snapshots on the etcd members would be lost with their hosts"],
             id="snapshot of a timer",
         ),
@@ -328,7 +333,9 @@ def test_run_with_a_limit_does_not_call_the_masters_broken() -> None:
     ("changes", "command"),
     [
         pytest.param({"members": {"m3": {"healthy": False}}}, "ssh root@m3 systemctl status etcd", id="on a host"),
-        pytest.param({"snapshot": 0.0}, "ansible-playbook -i inventory quorate.kubernetes.backup", id="playbook"),
+        pytest.param(
+            {"snapshot": 0.0, "backup": 0.0}, "ansible-playbook -i inventory quorate.kubernetes.backup", id="playbook"
+        ),
         pytest.param(
             {"rotations": ("etcd",)},
             "ansible-playbook -i inventory quorate.kubernetes.rotate_ca -e rotate_only=etcd",
@@ -651,7 +658,25 @@ LATE_UPLOAD = "w the newest snapshot of m2 is not in b/c"
 @pytest.mark.parametrize(
     ("host", "remote", "expected"),
     [
-        pytest.param({"snapshot": NOW - DAY}, {}, [], id="an upload makes up for an old backup"),
+        pytest.param({"snapshot": NOW - DAY}, {}, [], id="usual"),
+        pytest.param(
+            {"snapshot": NOW - DAY},
+            {"snapshot": name_snapshot(9 * DAY)},
+            ["w the last backup in b/c is 9 days old"],
+            id="an upload hides no old backup",
+        ),
+        pytest.param(
+            {"snapshot": NOW - DAY},
+            {"snapshot": ""},
+            ["w there is no backup in b/c"],
+            id="an upload hides no missing backup",
+        ),
+        pytest.param(
+            {"snapshot": NOW - 9 * DAY},
+            {"uploads": {"m1": name_snapshot(DAY), "m2": name_snapshot(9 * DAY), "former": name_snapshot(90 * DAY)}},
+            ["w the last upload of m2 is 9 days old"],
+            id="a backup and another member hide no old upload",
+        ),
         pytest.param({"snapshot": NOW - 600}, {}, [], id="new snapshot"),
         pytest.param({"snapshot": NOW - 7200}, {}, [LATE_UPLOAD], id="late"),
         pytest.param(
@@ -660,7 +685,7 @@ LATE_UPLOAD = "w the newest snapshot of m2 is not in b/c"
         pytest.param(
             {"snapshot": NOW - 7200},
             {"uploads": {}},
-            ["w the last backup in b/c is 9 days old", LATE_UPLOAD],
+            [LATE_UPLOAD],
             id="never",
         ),
         pytest.param(
@@ -681,7 +706,7 @@ LATE_UPLOAD = "w the newest snapshot of m2 is not in b/c"
     ],
 )
 def test_uploads_of_members(host, remote, expected):
-    usual = {"path": "b/c", "snapshot": name_snapshot(9 * DAY), "problem": "", "uploads": {"m2": name_snapshot(DAY)}}
+    usual = {"path": "b/c", "snapshot": name_snapshot(DAY), "problem": "", "uploads": {"m2": name_snapshot(DAY)}}
     found = facts(hosts={"m2": host})
     found = dataclasses.replace(found, topology={**found.topology, "remote": {**usual, **remote}})
     assert sorted(f"{one.state[0]} {one.what}" for one in _findings.run_checks(found)) == expected
@@ -703,6 +728,40 @@ def test_snapshots_on_members_are_no_backup(days, keys, expected):
         found, hosts=hosts, snapshot=0, backup=NOW - days * DAY if days else 0, backup_has_keys=keys
     )
     assert [one.what.replace(",", ";").partition(";")[0] for one in _findings.run_checks(found)] == expected
+
+
+@pytest.mark.parametrize(
+    ("days", "remote", "expected"),
+    [
+        pytest.param(None, {}, ["there is no backup"], id="never"),
+        pytest.param(9, {}, ["the last backup is 9 days old"], id="old"),
+        pytest.param(9, {"snapshot": "20990101T000000Z.db"}, ["the last backup is 9 days old"], id="misdated file"),
+        pytest.param(None, {"snapshot": name_snapshot(DAY)}, [], id="new hosts after a restore from the storage"),
+    ],
+)
+def test_snapshot_of_a_reboot_is_no_backup(days, remote, expected):
+    found = facts(snapshot=NOW - 60, backup=NOW - days * DAY if days else 0)
+    storage = {"path": "b/c", "problem": "", **remote} if remote else {}
+    found = dataclasses.replace(found, topology={**found.topology, "remote": storage})
+    assert [one.what.partition(";")[0] for one in _findings.run_checks(found)] == expected
+
+
+@pytest.mark.parametrize(
+    ("archive_age", "expected"),
+    [(70, []), (9 * DAY + 10, ["the last backup is 9 days old"]), (5 * DAY, ["there is no backup"])],
+)
+def test_without_a_record_only_a_snapshot_with_its_archive_counts(archive_age, expected):
+    files = [name_snapshot(60), name_snapshot(9 * DAY), name_snapshot(archive_age).replace(".db", ".pki.vault")]
+    found = facts(backup=0, snapshot_with_keys=find_newest_backup_time(files))
+    assert [one.what.partition(";")[0] for one in _findings.run_checks(found)] == expected
+
+
+def test_members_without_any_upload_get_a_note():
+    found = facts()
+    storage = {"path": "b/c", "problem": "", "uploads": {"m2": name_snapshot(DAY)}}
+    [note] = _backups.build_notes(dataclasses.replace(found, topology={**found.topology, "remote": storage}))
+    assert "no upload of m1, m3" in note["what"]
+    assert list(_backups.build_notes(found)) == []
 
 
 @pytest.mark.parametrize(("holders", "where"), [(["m2"], ""), ([], "no master"), (["m1", "m3"], "m1, m3")])
