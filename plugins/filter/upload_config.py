@@ -31,6 +31,10 @@ options:
     description: Number of its snapshots to keep there. V(0) keeps all.
     type: int
     required: true
+  proxy:
+    description: The proxy of the host, as in C(container_runtime_proxy).
+    type: dict
+    default: {}
 """
 
 EXAMPLES = r"""
@@ -48,11 +52,15 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 
-def upload_config(_input: Mapping[str, Any], *, path: str, member: str, keep: int | str) -> str:
+def upload_config(
+    _input: Mapping[str, Any], *, path: str, member: str, keep: int | str, proxy: Mapping[str, Any] | None = None
+) -> str:
     # Each run loads all filters, and one without a backup storage should not pay for this code.
+    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _container_runtime
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _uploads
 
-    config = _uploads.build_config(_input, path=path, member=member, keep=int(keep))
+    environment = _container_runtime.build_proxy_environment(proxy or {})
+    config = _uploads.build_config(_input, path=path, member=member, keep=int(keep), proxy=environment)
     # Without a first line, ansible-core 2.18 would turn the text into a dictionary.
     return f"# It has the key of the members.\n{json.dumps(config, indent=2, sort_keys=True)}\n"
 

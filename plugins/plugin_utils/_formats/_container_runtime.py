@@ -168,15 +168,20 @@ def _build_login_files(runtime: str, logins: Mapping[str, tuple[str, str]]) -> l
     return [{"path": CRIO_LOGINS, "secret": json.dumps({"auths": auths}), "mode": "0600", "restart": False}]
 
 
-def _build_proxy_files(runtime: str, proxy: Mapping[str, Any]) -> list[dict[str, Any]]:
-    """Build the drop-in that passes a proxy to the runtime. It is secret, because the URL may contain a password."""
+def build_proxy_environment(proxy: Mapping[str, Any]) -> dict[str, str]:
+    """Return the environment variables for C(container_runtime_proxy)."""
     no_proxy = proxy.get("no_proxy") or []
     values = {
         "HTTP_PROXY": proxy.get("http"),
         "HTTPS_PROXY": proxy.get("https"),
         "NO_PROXY": no_proxy if isinstance(no_proxy, str) else ",".join(no_proxy),
     }
-    lines = [f'Environment="{name}={value}"\n' for name, value in values.items() if value]
+    return {name: str(value) for name, value in values.items() if value}
+
+
+def _build_proxy_files(runtime: str, proxy: Mapping[str, Any]) -> list[dict[str, Any]]:
+    """Build the drop-in that passes a proxy to the runtime. It is secret, because the URL may contain a password."""
+    lines = [f'Environment="{name}={value}"\n' for name, value in build_proxy_environment(proxy).items()]
     if not lines:
         return []
     # systemd replaces specifiers such as %n.

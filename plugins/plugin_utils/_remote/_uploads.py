@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import re
 import time
+import urllib.parse
 from collections.abc import Iterable, Mapping
 from typing import Any
 
@@ -24,6 +25,9 @@ NAME = re.compile(rf"{_client.MEMBERS_DIRECTORY}/(?P<member>\w[\w.-]*)/(?P<file>
 
 CLOCK_SKEW_SECONDS = 15 * 60
 """S3 refuses a request from a host whose clock differs by more."""
+
+LINK_LOCAL = "169.254.0.0/16"
+"""With env_auth, rclone gets the credentials of the machine from there. A proxy would return its own."""
 
 MAX_MEMBERS = 50
 """Each host gets the topology, so a flood of directories must not get into it."""
@@ -111,12 +115,21 @@ def can_read_archives(member_settings: Mapping[str, Any], storage: _client.Backu
         return False
 
 
-def build_config(member_settings: Mapping[str, Any], *, path: str, member: str, keep: int) -> dict[str, Any]:
-    """Return the configuration of roles/etcd/files/upload_snapshot.py."""
+def build_config(
+    member_settings: Mapping[str, Any], *, path: str, member: str, keep: int, proxy: Mapping[str, str]
+) -> dict[str, Any]:
+    """Return the configuration of roles/etcd/files/upload_snapshot.py. C(proxy) has environment variables."""
     settings = _options.normalize(member_settings)
-    return {
+    config: dict[str, Any] = {
         "destination": f"quorate:{path.rstrip('/')}/{_client.MEMBERS_DIRECTORY}/{member}",
         "environment": _rclone.build_host_environment(settings),
         "keep": keep,
         "secrets": sorted(_select_secrets(settings).values()),
     }
+    urls = [url for name, url in proxy.items() if name != "NO_PROXY"]
+    if urls:
+        exceptions = filter(None, [proxy.get("NO_PROXY"), LINK_LOCAL])
+        config["proxy"] = {**proxy, "NO_PROXY": ",".join(exceptions)}
+        passwords = {urllib.parse.urlsplit(url).password for url in urls}
+        config["secrets"] += sorted(filter(None, passwords))
+    return config

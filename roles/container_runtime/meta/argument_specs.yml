@@ -45,6 +45,7 @@ argument_specs:
       container_runtime_proxy:
         description:
           - Proxy for container images. C(http) and C(https) are its URLs. C(no_proxy) lists the hosts and networks that are reached without it.
+          - An etcd member also uploads its snapshots through it, if it cannot reach the backup storage directly.
         type: dict
         no_log: true
         default: {}

@@ -10,6 +10,7 @@ usage: upload_snapshot.py DIRECTORY CONFIG
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
@@ -23,6 +24,13 @@ NAME = re.compile(r"\d{8}T\d{6}Z\.db")
 # By default, rclone tries a storage that is down for many minutes.
 LIMITS = ("--contimeout=10s", "--timeout=60s", "--retries=2", "--low-level-retries=2")
 EXIT_DIRECTORY_NOT_FOUND = 3
+# For the textfile collector of node_exporter. The directory exists only on a host with metrics.
+METRICS_FILE = "/var/lib/quorate/metrics/etcd-upload.prom"
+METRICS = """\
+# HELP quorate_etcd_upload_time_seconds When the newest snapshot that this member has uploaded was saved, in seconds since the epoch.
+# TYPE quorate_etcd_upload_time_seconds gauge
+quorate_etcd_upload_time_seconds {:.0f}
+"""
 
 
 class UploadError(Exception):
@@ -56,16 +64,46 @@ def run_rclone(config: dict[str, Any], command: str, *arguments: str) -> str:
     return result.stdout
 
 
+def list_uploads(config: dict[str, Any]) -> dict[str, int]:
+    """Return the size of each file in the directory of this member."""
+    listing = run_rclone(config, "lsf", "--files-only", "--format=sp", config["destination"])
+    entries = [line.split(";", 1) for line in listing.split("\n") if line]
+    return {name: int(size) for size, name in entries}
+
+
+def connect(config: dict[str, Any]) -> tuple[dict[str, Any], dict[str, int]]:
+    """Return the configuration that reaches the storage, and the uploads there.
+
+    The proxy comes second, because it is that for images, and its exceptions need not name a storage nearby.
+    """
+    try:
+        return config, list_uploads(config)
+    except UploadError as error:
+        if not config.get("proxy"):
+            raise
+        direct_failure = str(error)
+    with_proxy = {**config, "environment": {**config["environment"], **config["proxy"]}}
+    try:
+        return with_proxy, list_uploads(with_proxy)
+    except UploadError as error:
+        raise UploadError(f"{direct_failure}\nWith container_runtime_proxy: {error}") from None
+
+
+def write_metrics(saved_at: float) -> None:
+    """An alert reports a missing or old file, so a failure here does not stop the upload."""
+    partial = f"{METRICS_FILE}.new"
+    with contextlib.suppress(OSError):
+        with open(partial, "w", encoding="utf-8") as file:
+            file.write(METRICS.format(saved_at))
+        os.chmod(partial, 0o644)
+        os.replace(partial, METRICS_FILE)
+
+
 def upload(directory: str, config: dict[str, Any]) -> None:
     """Delete old uploads only once the storage has the newest snapshot."""
     destination = config["destination"]
     # First, so that a wrong key shows before there is a snapshot.
-    entries = [
-        line.split(";", 1)
-        for line in run_rclone(config, "lsf", "--files-only", "--format=sp", destination).split("\n")
-        if line
-    ]
-    sizes = {name: int(size) for size, name in entries}
+    config, sizes = connect(config)
     snapshots = select_snapshots(os.listdir(directory)) if os.path.isdir(directory) else []
     if not snapshots:
         return
@@ -74,8 +112,10 @@ def upload(directory: str, config: dict[str, Any]) -> None:
     path = os.path.join(directory, newest)
     # With some backends, an interrupted upload leaves a part of the file.
     if sizes.get(newest) != os.path.getsize(path):
-        run_rclone(config, "copyto", "--ignore-times", path, f"{destination}/{newest}")
+        # Do not ask for the missing file. Some servers answer 403, because the key may not list the whole bucket.
+        run_rclone(config, "copyto", "--no-check-dest", path, f"{destination}/{newest}")
         sys.stdout.write(f"{path} is uploaded.\n")
+    write_metrics(os.path.getmtime(path))
 
     expired = select_snapshots({*sizes, newest})[: -config["keep"]] if config["keep"] else []
     for name in expired:

@@ -76,6 +76,14 @@ def test_key_is_replaced_and_removed_without_a_restart_or_a_trace(cluster, tmp_p
     assert CONFIG not in cluster.host("m1").state["files"]
 
 
+def test_members_get_the_proxy(cluster):
+    url = f"http://member:{TEST_SECRET}@proxy.example.com:3128"
+    cluster.variables["container_runtime_proxy"] = {"https": url}
+    run = cluster.playbook("site", "--diff", "--limit=m1").ok()
+    *_others, sent = [arguments["files"] for _host, module, arguments in run.calls if module == "timer"]
+    assert (f'"HTTPS_PROXY": "{url}"' in sent[CONFIG], TEST_SECRET in run.output) == (True, False)
+
+
 def test_latest_upload_is_drilled_and_restored_only_by_its_name(cluster):
     file = time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime(time.time() + 1))
     upload(cluster, file)
@@ -94,6 +102,12 @@ def test_latest_upload_is_drilled_and_restored_only_by_its_name(cluster):
     report = json.loads((cluster.inventory / "status/status.json").read_text())
     [finding] = [one["what"] for one in report["findings"] if one["category"] == "backups"]
     assert finding.endswith("are ignored: members/m1/20990101T000000Z.db")
+
+
+def test_upload_hides_no_missing_backup(cluster):
+    upload(cluster, time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime()))
+    shutil.rmtree(cluster.folder / "store/snapshots")
+    assert "there is no backup in" in cluster.playbook("status").output
 
 
 def test_foreign_content_fails_the_drill_and_leaves_the_other_backups_usable(cluster):

@@ -19,7 +19,8 @@ __etcd_upload_script_text: "{{ lookup('ansible.builtin.file', 'upload_snapshot.p
 __etcd_upload_config: /etc/etcd/upload.conf
 __etcd_upload_config_text: >-
   {{ cluster_remote_member_settings | default({}) | quorate.kubernetes.as_mapping
-  | quorate.kubernetes.upload_config(path=cluster_topology.remote.path, member=inventory_hostname, keep=cluster_remote_keep | default(30)) }}
+  | quorate.kubernetes.upload_config(path=cluster_topology.remote.path, member=inventory_hostname, keep=cluster_remote_keep | default(30),
+  proxy=container_runtime_proxy | default({}) | quorate.kubernetes.as_declared('container_runtime_proxy')) }}
 
 __etcd_upload_wanted:
   - {path: "{{ __etcd_upload_script }}", content: "{{ __etcd_upload_script_text }}"}
