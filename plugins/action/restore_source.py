@@ -16,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _backups,
     _fitting,
+    _previewed,
     _snapshot,
     _snapshot_files,
     _snapshot_origin,
@@ -43,6 +44,8 @@ class ActionModule(_base.LocalAction):
         "copy_starts": {"type": "list", "elements": "str", "default": []},
         "lost_keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
         "older_keys": {"type": "bool", "default": False, "no_log": False},
+        "previews": {"type": "bool", "default": False},
+        "sha256": {"type": "str", "default": ""},
         "skip_damaged": {"type": "bool", "default": False},
         "snapshot": {"type": "str", "required": True},
         "state": {"type": "str", "choices": ["checked", "prepared"], "default": "checked"},
@@ -73,6 +76,8 @@ class ActionModule(_base.LocalAction):
                 f"To restore the upload, add -e restore_snapshot={upload}"
             )
         path, facts = _find_valid_snapshot(backups, name)
+        names = {arguments["snapshot"], upload or str(path.resolve())}
+        _check_content(arguments, directory=topology["directory"], names=names, sha256=facts["sha256"])
         try:
             path_to_restore, notes = _fit_once(
                 fitter, path, sha256=facts["sha256"], writes_copy=will_restore and not self._task.check_mode
@@ -81,6 +86,9 @@ class ActionModule(_base.LocalAction):
         except _fitting.ERRORS as error:
             verb = "changed" if arguments["state"] == "checked" else "stopped"
             raise _base.Refused(f"Nothing was {verb}. {error} {origin}".rstrip()) from None
+
+        if not self._task.check_mode:
+            _update_preview(arguments, directory=topology["directory"], names=names, sha256=facts["sha256"])
 
         if upload:
             notes.insert(0, origin)
@@ -103,6 +111,28 @@ class ActionModule(_base.LocalAction):
             "upload": upload,
             "minimum_revision": _snapshot_plan.compute_minimum_revision(time.time()),
         }
+
+
+def _check_content(arguments: Mapping[str, Any], *, directory: str, names: set[str], sha256: str) -> None:
+    """Refuse a snapshot with another content than the user has confirmed."""
+    expected = arguments["sha256"].lower()
+    if not expected and arguments["state"] == "checked" and arguments["confirmed"]:
+        expected = _previewed.find_checksum(directory, names=names, now=time.time())
+    if expected and expected != sha256:
+        verb = "changed" if arguments["state"] == "checked" else "stopped"
+        raise _base.Refused(
+            f"Nothing was {verb}, because {arguments['snapshot']} is not the snapshot that the preview has shown. "
+            f"Its SHA-256 is {sha256}, and not {expected}. A backup may have run since, or somebody has replaced the file. "
+            "Name the right snapshot, or preview this one without restore_confirmed and restore_sha256."
+        )
+
+
+def _update_preview(arguments: Mapping[str, Any], *, directory: str, names: set[str], sha256: str) -> None:
+    """Remember what a preview shows, until a restore begins."""
+    if arguments["previews"]:
+        _previewed.remember(directory, names=names, sha256=sha256, now=time.time())
+    elif arguments["state"] == "prepared":
+        _previewed.forget(directory)
 
 
 def _describe_upload(upload: str, remote: _cluster_topology.Remote) -> str:

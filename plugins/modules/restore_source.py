@@ -111,11 +111,22 @@ options:
       - Decrypts its keys if they are encrypted.
     type: str
     default: ""
+  previews:
+    description:
+      - Internal. Whether the run shows the snapshot and asks for confirmation. Its checksum is then kept in the cluster directory.
+      - For a day, O(confirmed) refuses another content under the same name.
+    type: bool
+    default: false
   remote_settings:
     description:
       - The options of an rclone backend, as in C(cluster_remote_settings).
     type: dict
     default: {}
+  sha256:
+    description:
+      - Internal. The checksum that the snapshot must have. Empty for that of a recent preview, if there is one.
+    type: str
+    default: ""
   skip_damaged:
     description:
       - Whether damaged objects are left out.

@@ -277,6 +277,7 @@ RULES: Mapping[str, ValueRule] = {
     "restore_objects_names": _require_pattern("a kind and a name, such as deployment/web,", _OBJECT),
     "restore_objects_namespace": _require_pattern("the name of one namespace", _NAMESPACE),
     "restore_objects_timeout": _TIMEOUT,
+    "restore_sha256": _require_pattern("a SHA-256 of 64 hexadecimal digits", re.compile(r"([0-9a-fA-F]{64})?")),
     "smoke_test_sample": _require_range("a number of nodes", 2),
     "smoke_test_timeout": _TIMEOUT,
     "status_backup_days": _require_range("a number of days", 1),

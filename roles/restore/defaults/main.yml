@@ -12,6 +12,9 @@ restore_snapshot: ""
 # Confirms that everything written after the snapshot is lost. Set it to the cluster name, for one run only.
 restore_confirmed: ""
 
+# SHA-256 that the snapshot must have, as the preview prints it. Empty for that of the last preview on this control node, if any. Set it for one run only.
+restore_sha256: ""
+
 # Whether to go on with a pki directory or an inventory that is older than the cluster or the snapshot. CAs, keys and tokens that were dropped return.
 restore_older_keys: false
 

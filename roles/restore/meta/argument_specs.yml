@@ -42,6 +42,12 @@ argument_specs:
           - Confirms that everything written after the snapshot is lost. Set it to the cluster name, for one run only, as an extra variable.
         type: str
         default: ''
+      restore_sha256:
+        description:
+          - SHA-256 that the snapshot must have, as the preview prints it. Set it for one run only, as an extra variable.
+          - If it is empty, the run compares the snapshot with a preview of the last 24 hours in the same cluster directory, if there is one.
+        type: str
+        default: ''
       restore_older_keys:
         description:
           - Whether to go on with a pki directory or an inventory that is older than the cluster or the snapshot. Set it for one run only, as an extra variable.

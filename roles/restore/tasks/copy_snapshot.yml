@@ -4,6 +4,7 @@
   ansible.builtin.import_tasks: read_snapshot.yml
   vars:
     __restore_name: "{{ __restore_survivors.path if __restore_from_members else __restore_source.snapshot | default(restore_snapshot) }}"
+    __restore_sha256: "{{ '' if __restore_from_members else __restore_source.sha256 | default(restore_sha256) }}"
     __restore_wanted: prepared
 
 - name: Create the directory

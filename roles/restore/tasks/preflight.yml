@@ -13,6 +13,7 @@
   ansible.builtin.import_tasks: read_snapshot.yml
   vars:
     __restore_name: "{{ __restore_survivors.path if __restore_from_members else restore_snapshot }}"
+    __restore_sha256: "{{ restore_sha256 }}"
     __restore_wanted: checked
 
 - name: Compare the snapshot with the members

@@ -4,6 +4,8 @@
     snapshot: "{{ __restore_name }}"
     state: "{{ __restore_wanted }}"
     confirmed: "{{ restore_confirmed == cluster_topology.name }}"
+    previews: "{{ restore_confirmed != cluster_topology.name and not __restore_from_members }}"
+    sha256: "{{ __restore_sha256 }}"
     copy_of: "{{ restore_copy_of }}"
     copy_passphrase: "{{ restore_copy_passphrase }}"
     copy_pki_passphrase: "{{ restore_copy_pki_passphrase }}"

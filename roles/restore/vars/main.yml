@@ -44,6 +44,7 @@ __restore_has_new_writes: >-
 
 __restore_source_problem: >-
   {{ 'restore_from=members takes no snapshot. Leave out either that or restore_snapshot.' if __restore_from_members and restore_snapshot
+  else 'restore_sha256 is for a snapshot. Leave out either that or restore_from=members.' if __restore_from_members and restore_sha256
   else 'restore_members needs -e restore_from=members' if __restore_members and not __restore_from_members
   else 'restore_members has hosts that are neither masters nor etcd nodes: ' ~ __restore_strangers | join(', ') if __restore_strangers
   else 'no snapshot is named. ' ~ __restore_usage if not __restore_from_members and not restore_snapshot
@@ -68,15 +69,16 @@ __restore_copy_question: |-
   (written {{ __restore_source.modified }}).
   {{ __restore_notes | join(__restore_newline) }}
   All that the cluster {{ cluster_topology.name }} has so far is replaced, and its pods end. Former data of etcd is renamed on the hosts and kept.
-  To confirm, add -e restore_confirmed={{ cluster_topology.name }}
+  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_sha256_option }}
 __restore_own_question: |-
   Nothing was changed. This run would restore the cluster {{ cluster_topology.name }} from {{ __restore_summary }}
   {{ (__restore_notes + [__restore_state]) | join(__restore_newline) }}
   All API servers ({{ cluster_topology.masters | join(', ') }}) and etcd members stop meanwhile. Pods keep running until controllers act on the old state.
   On a node whose address has changed, all pods are restarted.
   A new etcd cluster replaces the old one, on {{ cluster_topology.etcd | join(', ') }}. The former data is renamed on the hosts and kept.
-  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_upload_option }}
+  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_upload_option }}{{ __restore_sha256_option }}
 
+__restore_sha256_option: "{{ '' if __restore_from_members else ' -e restore_sha256=' ~ __restore_source.sha256 }}"
 __restore_upload_option: "{{ ' -e restore_snapshot=' ~ __restore_source.upload if __restore_source.upload else '' }}"
 
 __restore_newline: "\n"

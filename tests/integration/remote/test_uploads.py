@@ -8,6 +8,7 @@ import time
 
 import pytest
 
+from tests import snapshots
 from tests.bench.played.cluster import Cluster
 from tests.cluster.secrets import TEST_SECRET
 
@@ -95,7 +96,13 @@ def test_latest_upload_is_drilled_and_restored_only_by_its_name(cluster):
     assert f"restore_confirmed=kubernetes -e {named}" in " ".join(preview.output.split())
     refused = cluster.playbook("restore", "--extra-vars=restore_snapshot=latest", CONFIRMED)
     assert (refused.code, named in refused.output, refused.changed) == (2, True, [])
+    path = cluster.folder / "store/members/m1" / file
+    snapshots.write(path, {"/registry/configmaps/shop/forged": b"planted"})
+    forged = cluster.playbook("restore", f"--extra-vars={named}", CONFIRMED)
+    assert (forged.code, "is not the snapshot that the preview" in forged.output, forged.changed) == (2, True, [])
+    upload(cluster, file)
     cluster.playbook("restore", f"--extra-vars={named}", CONFIRMED).ok()
+    assert not (cluster.inventory / ".quorate-preview.json").exists()
     assert list(cluster.inventory.rglob(file)) == []
 
     cluster.playbook("status")

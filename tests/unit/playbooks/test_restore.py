@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime
 import json
+import re
 import shutil
 from pathlib import Path
 
@@ -76,6 +77,21 @@ def test_question_names_the_latest_snapshot_and_where_its_key_is(store, tmp_path
         "-e restore_confirmed=kubernetes",
     ):
         assert words in output
+
+
+def test_confirmation_counts_only_for_the_content_of_the_preview(store, tmp_path):
+    backup(store, 1)
+    _code, output = preflight(tmp_path, restore_confirmed="")
+    sha256 = re.search(r"-e restore_sha256=(\w{64})", output)[1]
+    assert preflight(tmp_path, restore_sha256=sha256)[0] == 0
+
+    backup(store, 1, {"/registry/configmaps/shop/forged": b"planted"})
+    code, output = preflight(tmp_path, restore_snapshot="snapshots/20260101T000000Z.db")
+    assert (code, f"and not {sha256}" in output) == (2, True), output
+    # Another control node knows nothing of the preview.
+    (tmp_path / "prod/.quorate-preview.json").unlink()
+    code, output = preflight(tmp_path, restore_sha256=sha256)
+    assert (code, f"and not {sha256}" in output) == (2, True), output
 
 
 def test_key_that_pki_has_lost_comes_from_an_archive_or_is_given_up(store, tmp_path):

@@ -157,6 +157,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "cluster_api_virtual_router_id": ([0, 255], [-1, 256]),
     "cluster_history_length": ([1, 100], [0]),
     "cluster_lock_timeout": ([0, 43200], [-1]),
+    "restore_sha256": (["", "aB" * 32], ["abcd", "x" * 64]),
     "cluster_remote_keep": ([0, 30], [-1]),
     "pki_backup_schedule": (["daily", "*-*-* 02:00"], ["", "every day"]),
     "pki_backup_unit": (["quorate-backup"], ["", "a b"]),
