@@ -49,7 +49,10 @@ def _describe_wishes(plan: _plan.CopyPlan) -> Iterator[str]:
     # An operator may create such a pod later.
     unused = [entry for entry in plan.wishes.keeps if entry not in used and not entry.startswith("pods/")]
     if unused:
-        yield f"These entries of restore_copy_keeps have NO EFFECT, because they name nothing that can be kept: {_join(unused)}."
+        yield (
+            "These entries of restore_copy_keeps have NO EFFECT, because their objects do not exist, need no entry, "
+            f"or cannot be kept: {_join(unused)}."
+        )
 
 
 def _describe_operators(plan: _plan.CopyPlan, *, original: str) -> Iterator[str]:
