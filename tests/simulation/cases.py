@@ -110,6 +110,12 @@ CASES = {
         0,
         long=True,
     ),
+    "checkout_from_before_the_isolation": Case(
+        f"{LOCAL}; anna: set isolation=enforce; anna: site killed=w1:1; anna: site; anna: reboot; "
+        "anna: restore restore_snapshot=last; bert: add w2; bert: site --limit=w2",
+        2,
+        long=True,
+    ),
     "killed_recovery_from_the_survivor": Case(
         "masters=3; anna: backup; m1,m2: empty; anna: restore restore_from=members killed=m3:4; "
         "anna: restore restore_from=members",

@@ -11,7 +11,7 @@ The cluster has the worker w1, and anna has built it. With events it has an etcd
     NAME: add HOST, drop HOST,HOST   edit the inventory. A master that is added is no member of etcd, and s1 is a spare
     NAME: add_member HOST,HOST       make masters members of etcd in the inventory
     NAME: set SETTING=VALUE          api_flag, etcd_flag, kubelet_flag or token_version to a number, minor to a minor version,
-                                     reserve or drain to yes or no, trusted_cas to their number,
+                                     reserve or drain to yes or no, isolation to its mode, trusted_cas to their number,
                                      uploads to the key of the members or to none,
                                      events to separate or shared, or addon to the names of the ConfigMaps of the add-on shop, or to none
     NAME: update                     install a collection with newer default versions, only with played hosts

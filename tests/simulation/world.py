@@ -27,6 +27,7 @@ SETTINGS: dict[str, Callable[[str], dict]] = {
     "api_flag": lambda number: {"masters_api_server_flags": {"event-ttl": f"{number}h"}},
     "etcd_flag": lambda number: {"etcd_flags": {"snapshot-count": 10000 + int(number)}},
     "events": lambda store: {"cluster_events_store": store},
+    "isolation": lambda mode: {"cluster_isolation": mode},
     "kubelet_flag": lambda number: {"workers_kubelet_flags": {"v": int(number)}},
     "minor": lambda minor: {"cluster_version": _component_table.versions(minor)["kubernetes"]},
     "drain": lambda word: {"workers_drain": word, "workers_drain_surge": word},
