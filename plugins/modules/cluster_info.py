@@ -44,6 +44,12 @@ options:
       - Internal. The address that the Service C(kube-dns) should have.
     type: str
     default: ''
+  in_maintenance:
+    description:
+      - Internal. The nodes that are out for maintenance. A DaemonSet counts as ready without its pods there.
+    type: list
+    elements: str
+    default: []
   name_servers:
     description:
       - Internal. The name servers of this host. If they answer, CoreDNS has to resolve external names.
@@ -161,7 +167,7 @@ executions:
 """
 
 import dataclasses
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Optional
 
@@ -189,6 +195,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
         "choices": ["nodes", "leaders", "risks", "addons"],
         "default": ["nodes", "leaders", "risks"],
     },
+    "in_maintenance": {"type": "list", "elements": "str", "default": []},
     "name_servers": {"type": "list", "elements": "str", "default": []},
     "servers": {"type": "dict", "required": True},
     "symptoms": {"type": "bool", "default": False},
@@ -215,8 +222,11 @@ ADDONS_NAMESPACE = "kube-system"
 class ClusterReader:
     """Reads the state of a cluster. A request that fails is noted in C(unread), and gives an empty result."""
 
-    def __init__(self, clients: Mapping[str, _kubernetes_client.Client]) -> None:
+    def __init__(
+        self, clients: Mapping[str, _kubernetes_client.Client], *, in_maintenance: Collection[str] = ()
+    ) -> None:
         self._clients = clients
+        self._in_maintenance = in_maintenance
         self._server: Optional[_kubernetes_client.Client] = None
         self.nodes: list[dict[str, Any]] = []
         self.unread: list[str] = []
@@ -307,6 +317,8 @@ class ClusterReader:
             return ""
         path = _kubernetes_client.PODS.path(namespace=ADDONS_NAMESPACE)
         pods = self._list_objects(server, path, query={"labelSelector": _readiness.build_pod_selector(workload)})
+        if _readiness.lacks_only_pods_on(self._in_maintenance, workload, pods):
+            return ""
         return "; ".join([state.reason, *_pod_events.describe_pod_problems(server, pods)])
 
     def _list_objects(
@@ -342,7 +354,7 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
         name: _kubernetes_client.Client(url, context=context, timeout=ANSWER_SECONDS, retry_seconds=0)
         for name, url in parameters["servers"].items()
     }
-    cluster = ClusterReader(clients)
+    cluster = ClusterReader(clients, in_maintenance=parameters["in_maintenance"])
     result: dict[str, Any] = {"servers": cluster.read_servers()}
     for subject in parameters["gather"]:
         result.update(cluster.read(subject))

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 import datetime
 import math
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, Optional
 
 
@@ -133,6 +133,20 @@ def count_lacking_pods(live: Mapping[str, Any]) -> float:
     else:
         return math.inf
     return wanted - up_to_date if _is_generation_observed(live) and 0 < up_to_date < wanted else math.inf
+
+
+def lacks_only_pods_on(nodes: Collection[str], workload: Mapping[str, Any], pods: Iterable[Mapping[str, Any]]) -> bool:
+    """Return whether a DaemonSet is up to date and ready on all nodes but these."""
+    if workload["kind"] != "DaemonSet":
+        return False
+    without_ready_pod = set(nodes)
+    for pod in pods:
+        node = pod["spec"].get("nodeName", "")
+        if get_condition(pod, "Ready").get("status") == "True":
+            without_ready_pod.discard(node)
+        elif node and node not in nodes:
+            return False
+    return count_lacking_pods(workload) <= len(without_ready_pod)
 
 
 def explain_condition(entry: Mapping[str, Any], *, absent: str) -> str:

@@ -16,6 +16,7 @@
     servers: "{{ cluster_topology.api.servers }}"
     gather: [nodes, addons]
     symptoms: true
+    in_maintenance: "{{ __status_nodes_out | map('quorate.kubernetes.node_name') | list }}"
     cluster_domain: "{{ cluster_topology.domain if addons_coredns | default(true) | bool else '' }}"
     dns_address: "{{ cluster_topology.services.dns }}"
     name_servers: "{{ __status_results[__status_master].ansible_facts.host_observation.dns.name_servers | default([]) }}"

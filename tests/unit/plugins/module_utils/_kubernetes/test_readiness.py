@@ -268,3 +268,24 @@ def test_pod_selector() -> None:
     workload = {"kind": "Deployment", "spec": {"selector": {"matchLabels": {"b": "2", "a": "1"}}}}
     assert _readiness.build_pod_selector(workload) == "a=1,b=2"
     assert _readiness.build_pod_selector({"kind": "Service", "spec": {"selector": {"a": "1"}}}) == ""
+
+
+@pytest.mark.parametrize(
+    ("readiness", "available", "expected"),
+    [
+        pytest.param({"w1": "True", "w2": "False", "w3": "True"}, 2, True, id="its pod there is not ready"),
+        pytest.param({"w1": "True", "": "False", "w3": "True"}, 2, True, id="its next pod there is pending"),
+        pytest.param({"w1": "False", "w2": "False", "w3": "True"}, 1, False, id="another pod too"),
+        pytest.param({"w1": "False", "w3": "True", "w4": "True"}, 2, False, id="it does not run there"),
+        pytest.param({"w2": "True", "w3": "True"}, 2, False, id="a pod is missing elsewhere"),
+    ],
+)
+def test_daemon_set_may_lack_the_pod_of_a_node_that_is_out(readiness, available, expected):
+    counts = dict.fromkeys(("desiredNumberScheduled", "currentNumberScheduled", "updatedNumberScheduled"), 3)
+    status = {**counts, "numberAvailable": available, "observedGeneration": 1}
+    daemon_set = {"kind": "DaemonSet", "metadata": {"generation": 1}, "status": status}
+    pods = [
+        {"spec": {"nodeName": node}, "status": {"conditions": [{"type": "Ready", "status": is_ready}]}}
+        for node, is_ready in readiness.items()
+    ]
+    assert _readiness.lacks_only_pods_on(["w2"], daemon_set, pods) == expected
