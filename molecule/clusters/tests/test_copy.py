@@ -269,6 +269,7 @@ def test_inventory_without_the_setting_does_not_end_the_isolation():
 def test_without_isolation_the_database_counts_the_copy():
     """This shows that the other tests would have seen a connection."""
     STAGING.follow("copy-open")
+    run(STAGING, "site")
     for node in (ADDRESSES["staging"], WORKER):
         wait_until(f"a connection from {node}", lambda node=node: count_connections(DATABASE_PORT, node), within=60)
     api = connect(STAGING)

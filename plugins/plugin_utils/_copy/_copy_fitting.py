@@ -118,7 +118,7 @@ class CopyFitter(_fitting.SnapshotFitter):
         created = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
         values = _policies.build_hold([*plan.addon_pods, *plan.wishes.starts, SMOKE_TEST_PREFIX], created=created)
         values |= _policies.build_guards(
-            cluster=plan.wishes.cluster, pods=plan.list_unguarded_pods(), kept=plan.kept, created=created
+            cluster=plan.wishes.cluster, pods=plan.named_pods, kept=plan.kept, created=created
         )
         if plan.buckets:
             values |= _policies.build_bucket_guard(plan.buckets, original=self.source.name, created=created)

@@ -14,6 +14,7 @@ from collections.abc import Callable, Collection, Iterable
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
 from ansible_collections.quorate.kubernetes.plugins.module_utils._protobuf import read_field, read_repeated_field
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import PREFIX as SMOKE_TEST_PREFIX
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import _harmless
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy._model import (
     ANNOTATIONS,
@@ -47,7 +48,10 @@ _UNBOUND_ANNOTATIONS = re.compile(rb"(?!pv\.kubernetes\.io/|volume\.kubernetes\.
 _CLOUD_FINALIZER = "service.kubernetes.io/load-balancer-cleanup"
 
 _CONDITION = b"quorate.io/copy"
-_OUTSIDE_OF_SYSTEM = b"has(request.namespace) && !(request.namespace in ['', 'kube-system', 'kube-node-lease'])"
+_OUTSIDE_OF_SYSTEM = (
+    "has(request.namespace) && !(request.namespace in ['', 'kube-system', 'kube-node-lease', 'metallb-system'])"
+    f" && !request.namespace.startsWith('{SMOKE_TEST_PREFIX}')"
+).encode()
 
 
 def replace_finalizers(stored: StoredObject, names: list[str]) -> StoredObject:

@@ -11,7 +11,6 @@ from collections.abc import Callable, Collection, Mapping
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model as _addons
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import PREFIX as SMOKE_TEST_PREFIX
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _encryption,
     _objects,
@@ -29,9 +28,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import (
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy._model import StoredObject
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy._reasons import Reason
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
-
-_OWN_PODS = (SMOKE_TEST_PREFIX, *(prefix for addon in BUILT_IN.values() for prefix in addon.pods))
-"""Also those of the add-ons that are off, because the copy may get them later."""
 
 _TRANSIENT = (
     "certificatesigningrequests/",
@@ -97,6 +93,8 @@ class CopyPlan(_restore_plan.RestorePlan):
         transient: the number of the objects that are left out because they are created anew, by resource.
         kept: the objects that the copy gets only because the user has named them.
         custom_resources: NAMESPACE/NAME of those that the copy gets, by resource.
+        named_pods: how the NAMESPACE/NAME of the pods begins that the user has named.
+        readers: the named workloads because of which custom resources are left out.
         workloads: those that the copy gets.
     """
 
@@ -125,12 +123,13 @@ class CopyPlan(_restore_plan.RestorePlan):
         self.workloads: list[_workloads.Workload] = []
 
         risky = [workload for workload in survey.workloads.values() if workload.risks]
-        self._named_pods = (
+        self.named_pods = (
             *wishes.starts,
             *(entry.removeprefix("pods/").removesuffix("*") for entry in wishes.keeps if entry.startswith("pods/")),
             *(workload.pods for workload in risky if wishes.find_entries(workload.name)),
         )
-        self._accounts_outside = {workload.account for workload in risky if self._is_named_workload(workload)}
+        self._outside = [workload for workload in risky if self._is_named_workload(workload)]
+        self.readers: set[str] = set()
         self._rules: Mapping[str, Callable[[StoredObject], StoredObject]] = {
             "apiservices": self._check_api_service,
             "customresourcedefinitions": self._check_conversion,
@@ -142,10 +141,6 @@ class CopyPlan(_restore_plan.RestorePlan):
             "storageclasses": self._check_storage_class,
             **dict.fromkeys(_WEBHOOK_CONDITIONS, self._check_webhooks),
         }
-
-    def list_unguarded_pods(self) -> list[str]:
-        """Return how the NAMESPACE/NAME of the pods begins that may ask for anything."""
-        return sorted({*_OWN_PODS, *self._named_pods})
 
     def transform(self, value: _snapshot.StoredValue) -> bytes | None:
         # Such as the subnets of flannel, with the addresses of the original's hosts. The run stores its own.
@@ -226,11 +221,11 @@ class CopyPlan(_restore_plan.RestorePlan):
         if not stored.is_custom:
             if stored.resource not in _harmless.RESOURCES:
                 self._require_name(stored, Reason.UNKNOWN)
-        elif not _harmless.CUSTOM_RESOURCES.fullmatch(stored.resource) and self._is_read_outside(stored.resource):
-            self._require_name(stored, Reason.READ_OUTSIDE)
-
-    def _is_read_outside(self, resource: str) -> bool:
-        return any(self.survey.access.allows(account, resource) for account in self._accounts_outside)
+        elif not _harmless.CUSTOM_RESOURCES.fullmatch(stored.resource):
+            readers = [one.name for one in self._outside if self.survey.access.allows(one.account, stored.resource)]
+            if readers and not self._is_named(stored):
+                self.readers.update(readers)
+                raise _LeftOutError(Reason.READ_OUTSIDE)
 
     def _is_named(self, stored: StoredObject) -> bool:
         """Return whether the user wants an object that is not known to be harmless, and note that."""
@@ -245,16 +240,20 @@ class CopyPlan(_restore_plan.RestorePlan):
 
     def _is_named_workload(self, workload: _workloads.Workload) -> bool:
         labels = (workload.label, self.survey.namespace_labels.get(workload.namespace))
-        return workload.pods.startswith(self._named_pods) or self.wishes.cluster in labels
+        return workload.pods.startswith(self.named_pods) or self.wishes.cluster in labels
 
     def _check_workload(self, stored: StoredObject) -> None:
         """Note what the policy of the copy does with the pods of a workload. It does not see those that exist."""
         workload = self.survey.workloads.get(stored.name)
-        if not workload or not workload.risks or workload.pods.startswith(self.addon_pods):
+        if not workload or (workload.pods in self.addon_pods and (not workload.risks or _is_built_in(workload))):
             return
-        if self._is_named_workload(workload):
+        # The policies know the add-ons by how the names of their pods begin.
+        resembles_addon = workload.pods not in self.addon_pods and workload.pods.startswith(self.addon_pods)
+        if not (workload.risks or resembles_addon):
+            return
+        if self._is_named_workload(workload) or self.wishes.find_entries(stored.name):
             self.kept.add(stored.name)
-        elif workload.pods.startswith(_OWN_PODS):
+        elif resembles_addon or _is_built_in(workload):
             raise _LeftOutError(Reason.ADDON)
         elif stored.resource == "pods" and not stored.find_controller():
             raise _LeftOutError(Reason.BARE_POD)
@@ -349,6 +348,13 @@ class CopyPlan(_restore_plan.RestorePlan):
     def _is_outside(self, service: str) -> bool:
         """C(service) is empty for a webhook with a URL."""
         return not service or service in self.survey.external_services
+
+
+def _is_built_in(workload: _workloads.Workload) -> bool:
+    """Return whether the policy for pods takes it for an add-on that needs its node."""
+    return any(
+        workload.account == addon.node_account and workload.pods.startswith(addon.pods) for addon in BUILT_IN.values()
+    )
 
 
 def _name_service(holder: Mapping[str, Mapping[str, str] | None]) -> str:

@@ -15,6 +15,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import _harmless, _workloads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy._model import LABEL
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
 
 HOLD = "quorate-copy-hold"
 RELEASE_COMMAND = f"kubectl delete validatingadmissionpolicybinding {HOLD}"
@@ -59,22 +60,27 @@ def build_guards(*, cluster: str, pods: Collection[str], kept: Collection[str], 
     is_named_pod = f"object.{has_label} || namespaceObject.{has_label} || {_has_prefix(pods)} || {_IS_NODE}"
     # A driver names a new volume after the UID of its claim, and no claim has the UID that it has in the original.
     is_new_volume = "has(object.spec.claimRef) && has(object.spec.claimRef.uid) && object.metadata.name.endsWith(object.spec.claimRef.uid)"
+    is_built_in_pool = (
+        "object.metadata.name == 'quorate' && request.resource.resource in ['ipaddresspools', 'l2advertisements']"
+        " && !request.userInfo.username.startsWith('system:serviceaccount:')"
+    )
 
     guards = {
         "pods": (
             [_build_rule("", ["pods"], ["CREATE"]), _build_rule("", ["pods/ephemeralcontainers"], ["UPDATE"])],
-            f"{is_named_pod} || ({_workloads.build_expression()})",
+            f"{is_named_pod} || {_is_built_in_pod()} || ({_workloads.build_expression()})",
             "a pod with access to its node, or with a volume or probe outside of the cluster, could reach the original",
         ),
         "storage-classes": (
             [_build_rule("storage.k8s.io", ["storageclasses"], ["CREATE"])],
-            f"{is_named} || object.provisioner in {json.dumps(_harmless.PROVISIONERS)}",
-            "the volumes of this provisioner could be those of the original",
+            f"(({is_named}) && object.reclaimPolicy == 'Retain')"
+            f" || object.provisioner in {json.dumps(_harmless.PROVISIONERS)}",
+            "the volumes of this provisioner could be those of the original. It needs reclaimPolicy: Retain",
         ),
         "volumes": (
             [_build_rule("", ["persistentvolumes"], ["CREATE"])],
-            f"{is_named} || ({is_new_volume})",
-            "a volume that was not made for one of its claims could be one of the original",
+            f"(({is_named}) && object.spec.persistentVolumeReclaimPolicy == 'Retain') || ({is_new_volume})",
+            "a volume that was not made for one of its claims could be the original's. It needs the policy Retain",
         ),
         "webhooks": (
             [_build_rule("admissionregistration.k8s.io", list(_WEBHOOKS), ["CREATE", "UPDATE"])],
@@ -84,9 +90,9 @@ def build_guards(*, cluster: str, pods: Collection[str], kept: Collection[str], 
         # The speakers of the built-in add-on are in the network of their nodes.
         "addresses": (
             [_build_rule("metallb.io", ["*"], ["CREATE", "UPDATE"])],
-            f"{is_named} || !request.userInfo.username.startsWith('system:serviceaccount:')"
+            f"{is_named} || ({is_built_in_pool})"
             " || request.userInfo.username.startsWith('system:serviceaccount:metallb-system:')",
-            "a workload could make MetalLB announce an address of the original",
+            "MetalLB could announce an address of the original",
         ),
     }
     values: dict[str, bytes] = {}
@@ -106,6 +112,13 @@ def build_bucket_guard(buckets: Collection[str], *, original: str, created: str)
         "message": f"this bucket has the backups of the cluster {original}. Choose another one, or accessMode: ReadOnly",
     }
     return _build_values(f"quorate-copy-of-{original}", rules, validation, created=created)
+
+
+def _is_built_in_pod() -> str:
+    """Also for the add-ons that are off, because the copy may get them later."""
+    account = "request.namespace + '/' + object.spec.?serviceAccountName.orValue('')"
+    addons = [addon for addon in BUILT_IN.values() if addon.node_account]
+    return " || ".join(f"({account} == '{addon.node_account}' && {_has_prefix(addon.pods)})" for addon in addons)
 
 
 def _has_prefix(prefixes: Collection[str]) -> str:

@@ -44,7 +44,9 @@ def _describe_differences(plan: _plan.CopyPlan) -> Iterator[str]:
 
 def _describe_wishes(plan: _plan.CopyPlan) -> Iterator[str]:
     if plan.kept:
-        yield f"KEPT, because you have named them. No isolation stops these: {_join(plan.kept)}."
+        yield f"KEPT, because you have named them. They can act outside of any isolation: {_join(plan.kept)}."
+    if plan.readers:
+        yield f"Custom resources are left out because these may read them: {_join(plan.readers)}."
     used = {entry for name in plan.kept for entry in plan.wishes.find_entries(name)}
     # An operator may create such a pod later.
     unused = [entry for entry in plan.wishes.keeps if entry not in used and not entry.startswith("pods/")]
@@ -83,6 +85,8 @@ def _describe_start(plan: _plan.CopyPlan, *, original: str, isolation: Isolation
         allowed = _join(map(_format_destination, isolation["allowed"]))
         others = f"the API, and {allowed}" if allowed else "and the API"
         yield f"The copy is ISOLATED: its pods reach only each other, {others}."
+        if isolation["name_servers"]:
+            yield "All pods reach the name servers. If these accept updates, external-dns changes the real records."
     else:
         yield (
             "The copy is NOT ISOLATED: once they start, they use the real databases, mail servers and clouds. "

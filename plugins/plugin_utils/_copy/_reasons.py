@@ -30,11 +30,11 @@ class Reason(enum.Enum):
     UNKNOWN = ("LEFT OUT, because this version of the collection does not know their kind", _KEEP)
     READ_OUTSIDE = (
         "LEFT OUT, because a pod that you have named could act on them from the network of its node",
-        _KEEP,
+        f"The copy also deletes the objects that they own. {_KEEP}",
     )
     STORAGE = (
         "LEFT OUT, because their volumes could be those of the original",
-        "Create a StorageClass of the same name with storage of the copy, such as the provisioner rancher.io/local-path. "
+        "Create a StorageClass of the same name with storage of the copy: see docs/clusters.md#give-the-copy-storage. "
         "Or add one to restore_copy_keeps, but only if it does not name volumes after their claims.",
     )
     WEBHOOK = (
@@ -46,8 +46,8 @@ class Reason(enum.Enum):
         f"{_KEEP} A controller that reaches the cloud may then change that of the original.",
     )
     ADDON = (
-        "LEFT OUT, because they would pass for built-in add-ons that the copy does not have",
-        f"Turn the add-on on. {_KEEP}",
+        "LEFT OUT, because they would pass for built-in add-ons",
+        f"If one is such an add-on, turn that on. {_KEEP}",
     )
     BARE_POD = ("LEFT OUT, because no isolation could stop these pods", _KEEP)
     OFF = (
@@ -73,7 +73,7 @@ class Reason(enum.Enum):
         "An operator adds its finalizer again when it runs.",
     )
     NARROWED = (
-        "CHANGED to skip kube-system and cluster-scoped objects, because their pods are held",
+        "CHANGED to skip cluster-scoped objects and the namespaces of the collection, because their pods are held",
         "To undo that once these run, remove the entry quorate.io/copy from their matchConditions.",
     )
     TOKEN = ("CHANGED to have a token of the copy", "The old one opens only the original.")

@@ -37,6 +37,7 @@ class Addon:
         images: each variable that names one of its images, with the package in the component table.
             An image without a package is added to bundles under its tag, which its template then has to use.
         pods: how the NAMESPACE/NAME of its pods begins. A copy of a cluster starts only these.
+        node_account: NAMESPACE/NAME of the ServiceAccount of its pods that use the network or files of their node.
         host_ports: the ports that it may take on nodes.
         host_paths: the fixed paths of nodes that its pods mount.
         directories: the variables that name its data directories on nodes.
@@ -61,6 +62,7 @@ class Addon:
     product: str = ""
     images: Mapping[str, str | None] = dataclasses.field(default_factory=dict)
     pods: tuple[str, ...] = ()
+    node_account: str = ""
     host_ports: tuple[int, ...] = ()
     host_paths: tuple[str, ...] = ()
     directories: tuple[str, ...] = ()
@@ -100,6 +102,7 @@ _ADDONS = (
         switch="addons_metrics_server",
         template="addons_metrics_server_template",
         pods=("kube-system/metrics-server-",),
+        node_account="kube-system/metrics-server",
         images={"addons_metrics_server_image": "metrics_server"},
         host_paths=("/etc/kubernetes/metrics-server",),
         predates_records=True,
@@ -121,6 +124,7 @@ _ADDONS = (
             "kube-system/local-path-create-",
             "kube-system/local-path-delete-",
         ),
+        node_account="kube-system/local-path-helper",
         kind=_component_table.STORAGE,
         images={"addons_storage_image": "local_path_provisioner", "addons_storage_helper_image": "busybox"},
         directories=("addons_storage_directory",),
@@ -130,6 +134,7 @@ _ADDONS = (
         switch="addons_load_balancer_addresses",
         template="addons_load_balancer_template",
         pods=("metallb-system/metallb-controller-", "metallb-system/metallb-speaker-"),
+        node_account="metallb-system/metallb-speaker",
         kind=_component_table.ADDRESSES,
         definitions=_list_definitions(_component_table.ADDRESSES),
         product="MetalLB",

@@ -220,6 +220,8 @@ def check_guards(cluster):
 
     cluster.create(
         build("v1", "LimitRange", "a", namespace="kube-system"),
+        build("v1", "Namespace", "metallb-system", namespace=""),
+        build("v1", "LimitRange", "a", namespace="metallb-system"),
         build("scheduling.k8s.io/v1", "PriorityClass", "a", namespace="", value=1),
     )
     with pytest.raises(AssertionError, match=r"gate\.example\.com"):

@@ -111,7 +111,14 @@ def build_workloads():
         workload("StatefulSet", "ordinary", **ORDINARY_POD),
         workload("StatefulSet", "stateful", hostNetwork=True),
         workload("DaemonSet", "named", hostNetwork=True),
-        workload("DaemonSet", "metrics-server", namespace="kube-system", hostNetwork=True),
+        workload(
+            "DaemonSet",
+            "metrics-server",
+            namespace="kube-system",
+            hostNetwork=True,
+            serviceAccountName="metrics-server",
+        ),
+        workload("DaemonSet", "coredns-cache", namespace="kube-system"),
         build("batch/v1", "CronJob", "nightly", spec=schedule),
         build("v1", "Pod", "bare", spec={**POD, **RISKY_PODS["nfs"]}),
         *grant("shop/operator", "example.com"),
@@ -220,6 +227,7 @@ def is_accepted(cluster, manifest, *options):
         "pods/shop/bare",
         "configmaps/kube-system/quorate-addon-shop",
         "daemonsets/kube-system/metrics-server",
+        "daemonsets/kube-system/coredns-cache",
     ],
 )
 def test_object_is_left_out_and_named(copy, name):
@@ -295,7 +303,7 @@ def build_volume(name, uid):
     "manifest",
     [
         build("v1", "Pod", "a", spec={**POD, "hostNetwork": True}),
-        storage_class("by-name"),
+        {**storage_class("by-name"), "reclaimPolicy": "Retain"},
         outside_webhook("by-url", url=URL),
         build_volume("pvc-1234", ""),
         build("metallb.io/v1", "IPAddressPool", "pool"),
@@ -309,7 +317,27 @@ def test_what_a_workload_creates_again_needs_the_label(copy, manifest):
     assert is_accepted(cluster, {**manifest, "metadata": {**manifest["metadata"], **ALLOWED}}, *user)
 
 
-def test_storage_and_addresses_of_the_copy_need_no_label(copy):
+def test_no_name_lets_the_copy_delete_a_volume_that_could_be_the_originals(copy):
+    cluster, _notes = copy
+    volume = build_volume("static", "")
+    volume["spec"]["persistentVolumeReclaimPolicy"] = "Delete"
+    for manifest in (storage_class("by-name"), volume):
+        assert not is_accepted(cluster, {**manifest, "metadata": {**manifest["metadata"], **ALLOWED}})
+
+
+def test_administrator_gets_no_other_addresses_without_the_label(copy):
+    cluster, _notes = copy
+    assert not is_accepted(cluster, build("metallb.io/v1", "IPAddressPool", "of-production"))
+    assert is_accepted(cluster, build("metallb.io/v1", "IPAddressPool", "quorate"))
+
+
+def test_built_in_addons_need_no_label(copy):
     cluster, _notes = copy
     own = (storage_class("a", "rancher.io/local-path"), build_volume("pvc-1234", "1234"), webhook("Mutating"))
-    assert all(is_accepted(cluster, one) for one in (*own, build("metallb.io/v1", "IPAddressPool", "pool")))
+    assert all(is_accepted(cluster, one) for one in own)
+    for account, is_own in (("local-path-helper", True), ("other", False)):
+        spec = {**POD, **RISKY_PODS["socket"], "serviceAccountName": account}
+        assert (
+            is_accepted(cluster, build("v1", "Pod", "local-path-create-a", namespace="kube-system", spec=spec))
+            == is_own
+        )

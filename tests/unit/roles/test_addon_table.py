@@ -132,6 +132,15 @@ def test_copy_of_a_cluster_starts_the_pods_of_each_workload(addon):
 
 
 @for_each_addon
+def test_copy_of_a_cluster_knows_the_account_of_the_pods_that_use_their_node(addon):
+    by_kind = render(addon.name)
+    uses_node = any(find_values(by_kind, "hostNetwork")) or addon.host_paths or addon.directories
+    assert bool(addon.node_account) == bool(uses_node)
+    accounts = [f"{one['metadata']['namespace']}/{one['metadata']['name']}" for one in by_kind["ServiceAccount"]]
+    assert addon.node_account in ("", *accounts)
+
+
+@for_each_addon
 def test_directories_are_checked_like_other_paths_of_hosts(addon):
     assert set(addon.directories) <= set(HOST_PATHS)
 
