@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _volume_snapshots
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
     LAST_BACKUP,
     Symptom,
@@ -36,12 +37,15 @@ EXCLUDE_LABEL = "velero.io/exclude-from-backup"
 
 MAX_NAMESPACES = 100
 """Of which the pods are read."""
+MAX_SHOWN_CLAIMS = 10
 
 VELERO = "/apis/velero.io/v1"
 SCHEDULES = Listing(VELERO, "schedules")
 LOCATIONS = Listing(VELERO, "backupstoragelocations")
 BACKUPS = Listing(VELERO, "backups")
 COPIES = Listing(VELERO, "podvolumebackups", labels=CLAIM_LABEL)
+MOVED_SNAPSHOTS = Listing("/apis/velero.io/v2alpha1", "datauploads", labels=CLAIM_LABEL)
+VOLUMES = Listing("/api/v1", "persistentvolumes")
 SECRETS = Listing("/api/v1", "secrets")
 
 RESTORABLE_PHASES = ("Completed", "PartiallyFailed")
@@ -68,19 +72,67 @@ def probe_volume_backups(context: ProbeContext) -> Iterator[Symptom]:
         yield from _check_schedule(schedule, backups)
 
     times = _find_backup_times(backups, context.list_objects(COPIES))
+    copied = [claim for claim in claims if claim["metadata"]["uid"] in times]
+    if any(map(_volume_snapshots.moves_data, backups)):
+        times = _find_backup_times(backups, [*context.list_objects(COPIES), *context.list_objects(MOVED_SNAPSHOTS)])
     if context.limits:
         # The newest copy of a volume may be in the part of a list that was not read.
         return
-    yield from _check_left_out_claims(context, [claim for claim in claims if claim["metadata"]["uid"] in times])
+    yield from _check_left_out_claims(context, copied)
 
-    has_snapshots = any(_has_snapshots(backup) for backup in backups)
-    for claim in _select_wanted_claims(context, claims, times=times, backups=backups):
-        saved_at = times.get(claim["metadata"]["uid"], 0.0)
-        if has_snapshots and not saved_at:
-            context.limits.append("those that may be in snapshots")
-            continue
-        symptom = Symptom(format_name(claim), LAST_BACKUP, since=saved_at)
+    wanted = _select_wanted_claims(context, claims, times=times, backups=backups)
+    never_copied = [claim for claim in wanted if claim["metadata"]["uid"] not in times]
+    candidates = _find_possible_snapshots(context, never_copied, backups)
+    if candidates:
+        context.limits.append(f"whether snapshots have the claim {_format_names(candidates)}")
+    yield from _check_snapshot_counts(candidates)
+    for claim in wanted:
+        # A claim that may be in snapshots was last saved with the newest of them, or earlier.
+        possible_time = max(map(_get_start_time, candidates.get(format_name(claim), ())), default=0.0)
+        symptom = Symptom(format_name(claim), LAST_BACKUP, since=times.get(claim["metadata"]["uid"], possible_time))
         yield attach_object(symptom, "schedule.velero.io", _choose_schedule(schedules, claim))
+
+
+def _find_possible_snapshots(
+    context: ProbeContext, claims: Sequence[KubernetesObject], backups: Iterable[KubernetesObject]
+) -> dict[str, list[KubernetesObject]]:
+    """Return the backups that may have a snapshot of each claim, by its name. Of a schedule, only the last one counts."""
+    with_snapshots = [backup for backup in backups if _is_usable(backup) and _volume_snapshots.count_snapshots(backup)]
+    if not claims or not with_snapshots:
+        return {}
+    with_snapshots.sort(key=_get_start_time)
+    volumes = {volume["metadata"]["name"]: volume for volume in context.list_objects(VOLUMES)}
+    candidates = {}
+    for claim in claims:
+        volume = volumes.get(get_field(claim, "spec", "volumeName"), {})
+        last_backups = {
+            _get_label(backup, SCHEDULE_LABEL) or backup["metadata"]["uid"]: backup
+            for backup in with_snapshots
+            if _volume_snapshots.may_have_saved(backup, claim, volume)
+        }
+        if last_backups:
+            candidates[format_name(claim)] = list(last_backups.values())
+    return candidates
+
+
+def _check_snapshot_counts(candidates: Mapping[str, Sequence[KubernetesObject]]) -> Iterator[Symptom]:
+    """Find claims that depend on the same backups, and are more than these have snapshots."""
+    groups: dict[frozenset[str], list[str]] = {}
+    for name, backups in candidates.items():
+        groups.setdefault(frozenset(backup["metadata"]["uid"] for backup in backups), []).append(name)
+    for names in groups.values():
+        backups = candidates[names[0]]
+        count = sum(map(_volume_snapshots.count_snapshots, backups))
+        if count < len(names):
+            cause = f"have snapshots of at most {count} of the claims {_format_names(names)}"
+            last = max(backups, key=_get_start_time)
+            yield attach_object(Symptom("Velero's last backups", cause), "backup.velero.io", last)
+
+
+def _format_names(claims: Iterable[str]) -> str:
+    names = sorted(claims)
+    shown = ", ".join(names[:MAX_SHOWN_CLAIMS])
+    return f"{shown} and {len(names) - MAX_SHOWN_CLAIMS} more" if len(names) > MAX_SHOWN_CLAIMS else shown
 
 
 def _holds_data(claim: KubernetesObject) -> bool:
@@ -216,12 +268,6 @@ def _is_usable(backup: KubernetesObject) -> bool:
     """Velero copies a volume also after its hook has failed, so the dump of a database may be missing in it."""
     has_failed_hook = get_field(backup, "status", "hookStatus", "hooksFailed")
     return get_field(backup, "status", "phase") in RESTORABLE_PHASES and not has_failed_hook
-
-
-def _has_snapshots(backup: KubernetesObject) -> bool:
-    """Whether a storage driver has taken part. Only the bucket says for which volumes."""
-    counts = ("volumeSnapshotsCompleted", "csiVolumeSnapshotsCompleted", "backupItemOperationsCompleted")
-    return any(get_field(backup, "status", count) for count in counts)
 
 
 def _get_start_time(obj: KubernetesObject) -> float:

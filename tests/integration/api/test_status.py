@@ -886,20 +886,26 @@ def test_objects_that_hang_in_terminating(cluster, status):
 class Velero:
     """Writes what Velero would. The scenario volumes has the real one."""
 
-    KINDS = ("Backup", "BackupStorageLocation", "PodVolumeBackup", "Schedule")
+    VERSIONS = (
+        ("Backup", "v1"),
+        ("BackupStorageLocation", "v1"),
+        ("DataUpload", "v2alpha1"),
+        ("PodVolumeBackup", "v1"),
+        ("Schedule", "v1"),
+    )
 
     def __init__(self, status):
         self.status = status
 
     def install(self):
         schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-        for kind in self.KINDS:
+        for kind, version in self.VERSIONS:
             plural = f"{kind.lower()}s"
             spec = {
                 "group": "velero.io",
                 "scope": "Namespaced",
                 "names": {"kind": kind, "plural": plural},
-                "versions": [{"name": "v1", "served": True, "storage": True, "schema": schema}],
+                "versions": [{"name": version, "served": True, "storage": True, "schema": schema}],
             }
             definition = {"metadata": {"name": f"{plural}.velero.io"}, "spec": spec}
             self.status.cluster.api.request(
@@ -908,23 +914,28 @@ class Velero:
         self.status.cluster.kubectl("wait", "--for=condition=Established", "crd", "--all")
         self.create("Schedule", "daily", phase="Enabled")
 
-    def create(self, kind, name, *, labels=None, **state):
+    def create(self, kind, name, *, labels=None, spec=None, **state):
         metadata = {"name": name, "labels": {f"velero.io/{key}": value for key, value in (labels or {}).items()}}
-        body = {"apiVersion": "velero.io/v1", "kind": kind, "metadata": metadata, "status": state}
-        return self.status.create(f"/apis/velero.io/v1/namespaces/default/{kind.lower()}s", body)["metadata"]["uid"]
+        version = f"velero.io/{dict(self.VERSIONS)[kind]}"
+        body = {"apiVersion": version, "kind": kind, "metadata": metadata, "spec": spec or {}, "status": state}
+        return self.status.create(f"/apis/{version}/namespaces/default/{kind.lower()}s", body)["metadata"]["uid"]
 
-    def back_up(self, name, copies, *, days, phase="Completed", **state):
+    def back_up(self, name, copies, *, days, phase="Completed", copy_kind="PodVolumeBackup", **state):
         """`copies` has the phase of each copy, by the UID of its claim."""
         start = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(examples.NOW - days * 24 * HOUR))
         uid = self.create("Backup", name, labels={"schedule-name": "daily"}, phase=phase, startTimestamp=start, **state)
         for claim, result in copies.items():
             labels = {"backup-uid": uid, "pvc-uid": claim}
-            self.create("PodVolumeBackup", f"{name}-{claim}", labels=labels, phase=result, startTimestamp=start)
+            self.create(copy_kind, f"{name}-{claim}", labels=labels, phase=result, startTimestamp=start)
 
 
-def create_claim(status, name, *, phase="Bound", **metadata):
+def create_claim(status, name, *, phase="Bound", source=None, **metadata):
     path = "/api/v1/namespaces/default/persistentvolumeclaims"
     spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    if source:
+        volume = {"accessModes": spec["accessModes"], "capacity": {"storage": "1Gi"}, **source}
+        status.create("/api/v1/persistentvolumes", {"metadata": {"name": name}, "spec": volume})
+        spec["volumeName"] = name
     claim = status.create(path, {"metadata": {"name": name, **metadata}, "spec": spec})
     status.cluster.patch(f"{path}/{name}/status", {"status": {"phase": phase}})
     return claim["metadata"]["uid"]
@@ -957,10 +968,57 @@ def test_each_volume_needs_a_recent_copy_whatever_the_backup_reports(status):
     ]
     assert set(status.commands) == {"velero --namespace=default backup create --from-schedule=daily --wait"}
 
-    velero.back_up("with-snapshots", {}, days=0, csiVolumeSnapshotsCompleted=1)
+
+CSI = {"csi": {"driver": "disks.example.com", "volumeHandle": "disk"}}
+NO_BACKUP_OF_DISK = "warning: Velero has no backup of the claim default/disk"
+
+
+def test_snapshot_of_one_claim_hides_no_other(status):
+    velero = Velero(status)
+    velero.install()
+    create_claim(status, "disk", source=CSI)
+    create_claim(status, "share", source={"nfs": {"server": "nfs.example.com", "path": "/data"}})
+    velero.back_up("last", {}, days=0, csiVolumeSnapshotsCompleted=1, backupItemOperationsCompleted=2)
     report = _report.build_report(status.facts("volume_backups"))
-    assert len(report["findings"]) == 1
-    assert [one["what"] for one in report["unchecked"]] == ["the backups of volumes (those that may be in snapshots)"]
+    assert [one["what"] for one in report["findings"]] == ["Velero has no backup of the claim default/share"]
+    assert [one["what"] for one in report["unchecked"]] == [
+        "the backups of volumes (whether snapshots have the claim default/disk)"
+    ]
+
+    create_claim(status, "other-disk", source=CSI)
+    velero.back_up("earlier", {}, days=1, csiVolumeSnapshotsCompleted=1)
+    assert status("volume_backups")[0] == (
+        "warning: Velero's last backups have snapshots of at most 1 of the claims default/disk, default/other-disk"
+    )
+
+
+@pytest.mark.parametrize(
+    ("backup", "expected"),
+    [
+        pytest.param({"spec": {"includedNamespaces": ["def*"]}}, [], id="it may have one"),
+        pytest.param({"spec": {"includedNamespaces": ["shop"]}}, [NO_BACKUP_OF_DISK], id="other namespace"),
+        pytest.param({"spec": {"excludedNamespaces": ["default"]}}, [NO_BACKUP_OF_DISK], id="excluded namespace"),
+        pytest.param({"completionTimestamp": "2020-01-01T00:00:00Z"}, [NO_BACKUP_OF_DISK], id="newer claim"),
+        pytest.param({"phase": "Deleting"}, [NO_BACKUP_OF_DISK], id="unusable backup"),
+        pytest.param({"days": 9}, ["warning: Velero has not saved the claim default/disk for 9 days"], id="old backup"),
+    ],
+)
+def test_backup_that_cannot_have_a_recent_snapshot_of_a_claim(status, backup, expected):
+    velero = Velero(status)
+    velero.install()
+    create_claim(status, "disk", source=CSI)
+    velero.back_up("last", {}, **{"days": 0, "csiVolumeSnapshotsCompleted": 1, **backup})
+    assert status("volume_backups") == expected
+
+
+def test_snapshots_whose_data_is_moved_name_their_claims(status):
+    velero = Velero(status)
+    velero.install()
+    moved, failed = (create_claim(status, name, source=CSI) for name in ("moved", "disk"))
+    moves = {"copy_kind": "DataUpload", "spec": {"snapshotMoveData": True}, "backupItemOperationsCompleted": 1}
+    velero.back_up("last", {moved: "Completed", failed: "Failed"}, days=0, **moves)
+    assert status("volume_backups") == [NO_BACKUP_OF_DISK]
+    assert _report.build_report(status.facts("volume_backups"))["unchecked"] == []
 
 
 def create_user_of_claim(status, name, claim, *, excludes=None, phase="Running"):
