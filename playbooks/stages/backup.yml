@@ -11,6 +11,7 @@
   vars:
     __backup_if_set_up: false
     __backup_members: "{{ lookup('quorate.kubernetes.plan', 'survey.etcd') }}"
+    __backup_has_volumes: "{{ __pki_backup.has_volumes | default(false) }}"
     # A play has no variables of hosts before it has hosts, but already the defaults of its roles.
     __backup_has_passphrase: >-
       {{ hostvars[__backup_members[0]].pki_archive_passphrase | default(hostvars[__backup_members[0]].pki_passphrase)
@@ -63,9 +64,26 @@
         tasks_from: send_snapshot
       when: cluster_topology.remote | length > 0 and not __pki_backup.problem
 
+    - name: Find out for the alerts when Velero has last saved each volume
+      quorate.kubernetes.cluster_info:
+        servers: "{{ cluster_topology.api.servers }}"
+        gather: []
+        symptoms: true
+        probes: [volume_backups]
+        pki_directory: "{{ pki_directory }}"
+        pki_passphrase: "{{ pki_passphrase }}"
+      # The certificate of this task has all rights, so only a master gets it.
+      delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"
+      # The backup counts also while the API is down.
+      ignore_errors: true
+      ignore_unreachable: true
+      when: __backup_has_volumes | bool and __restore_read is undefined
+      register: __backup_volumes
+
     - name: Record the backup for status and the alerts
       quorate.kubernetes.cluster_records:
         backup: "{{ __pki_backup.backup }}"
+        volume_probe: "{{ __backup_volumes.symptoms.volume_backups | default({}) if __backup_has_volumes | bool else {'symptoms': []} }}"
 
     - name: Fail if the backup lacks keys
       ansible.builtin.fail:

@@ -76,7 +76,8 @@ class ActionModule(_base.LocalAction):
         if volumes:
             plural = "s" if volumes > 1 else ""
             self._display.display(NO_VOLUMES.format(number=volumes, s=plural))
-        return _check_backup(snapshot, arguments, _cluster_topology.get_topology(task_vars))
+        result = _check_backup(snapshot, arguments, _cluster_topology.get_topology(task_vars))
+        return {**result, "has_volumes": volumes > 0}
 
 
 def _explain_missing_archive(arguments: Mapping[str, Any]) -> str:

@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
     _files,
     _memory,
     _version_record,
+    _volume_times,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 
@@ -43,6 +44,7 @@ class ActionModule(_base.LocalAction):
         "drill": {"type": "str", "choices": ["none", "begun", "passed"], "default": "none"},
         "drill_snapshot": {"type": "str", "default": ""},
         "required": {"type": "bool", "default": False},
+        "volume_probe": {"type": "dict", "default": {}},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -93,6 +95,12 @@ def _with_backup_and_drill(document: _document.Document, arguments: Mapping[str,
     now = int(time.time())
     if arguments["backup"] != "none":
         backup = _document.BackupStatus(time=now, keys=arguments["backup"] == "whole")
+        volumes = _volume_times.select_oldest(arguments["volume_probe"], now=now)
+        if volumes is None:
+            # The former times grow old, so an alert also reports a probe that keeps failing.
+            volumes = document.backup.get("volumes")
+        if volumes:
+            backup["volumes"] = volumes
         document = dataclasses.replace(document, backup=backup)
     if arguments["drill"] == "begun":
         return _document.with_drill_begun(document, now=now)

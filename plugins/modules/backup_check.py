@@ -74,6 +74,10 @@ backup:
   description: What was saved, as M(quorate.kubernetes.cluster_records) takes it. V(whole), V(snapshot) without its keys, or V(none).
   returned: success
   type: str
+has_volumes:
+  description: Internal. Whether the snapshot has PersistentVolumes.
+  returned: if the snapshot was read
+  type: bool
 problem:
   description: Why the run has to fail after it has recorded this. Empty if it need not.
   returned: success

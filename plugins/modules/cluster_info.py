@@ -29,6 +29,12 @@ options:
       - Internal. Whether to look for what keeps applications from running. The client certificate then has the group C(system:masters).
     type: bool
     default: false
+  probes:
+    description:
+      - Internal. With O(symptoms), the only questions to ask. Empty for all.
+    type: list
+    elements: str
+    default: []
   gather:
     description:
       - What to read besides the API servers.
@@ -197,6 +203,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     },
     "in_maintenance": {"type": "list", "elements": "str", "default": []},
     "name_servers": {"type": "list", "elements": "str", "default": []},
+    "probes": {"type": "list", "elements": "str", "default": []},
     "servers": {"type": "dict", "required": True},
     "symptoms": {"type": "bool", "default": False},
 }
@@ -373,6 +380,7 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
                 nodes=cluster.nodes,
                 dns_address=parameters["dns_address"],
                 name_servers=parameters["name_servers"],
+                names=parameters["probes"],
             )
         result["symptoms"] = {probe: dataclasses.asdict(probe_result) for probe, probe_result in probe_results.items()}
     return {**result, "unread": cluster.unread}

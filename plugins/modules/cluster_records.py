@@ -38,6 +38,11 @@ options:
       - With O(drill=passed), the name of its snapshot.
     type: str
     default: ''
+  volume_probe:
+    description:
+      - Internal. With O(backup), what M(quorate.kubernetes.cluster_info) has found about the backups of volumes. Without a result, the former one stays.
+    type: dict
+    default: {}
   required:
     description:
       - Internal. Whether to fail unless most masters and members have stored the records, or all that answer.

@@ -94,16 +94,18 @@ def run_probes(
     nodes: Sequence[KubernetesObject],
     dns_address: str = "",
     name_servers: Sequence[str] = (),
+    names: Sequence[str] = (),
 ) -> dict[str, ProbeResult]:
-    """Return the result of each probe, by its name."""
+    """Return the result of each probe, by its name. Without names, all probes run."""
+    probes = {name: PROBES[name] for name in names or PROBES}
 
     def run(probe: Probe) -> ProbeResult:
         context = ProbeContext(reader, time.time(), domain, nodes, dns_address=dns_address, name_servers=name_servers)
         return run_probe(probe, context)
 
-    with ThreadPoolExecutor(len(PROBES)) as pool:
-        results = pool.map(run, PROBES.values())
-        return dict(zip(PROBES, results))
+    with ThreadPoolExecutor(len(probes)) as pool:
+        results = pool.map(run, probes.values())
+        return dict(zip(probes, results))
 
 
 def run_probe(probe: Probe, context: ProbeContext) -> ProbeResult:

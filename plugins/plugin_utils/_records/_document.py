@@ -15,7 +15,7 @@ import dataclasses
 import hmac
 import json
 from collections.abc import Iterable, Mapping
-from typing import Any, TypedDict
+from typing import Any, NotRequired, TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 
@@ -35,10 +35,14 @@ class PassphraseStatus(TypedDict):
 
 
 class BackupStatus(TypedDict):
-    """The C(time) of the last good backup, and whether it includes the C(keys)."""
+    """The C(time) of the last good backup, and whether it includes the C(keys).
+
+    C(volumes) says when Velero had last saved some claims at that time, by NAMESPACE/NAME; 0 for never.
+    """
 
     time: int
     keys: bool
+    volumes: NotRequired[dict[str, int]]
 
 
 class DrillStatus(TypedDict):

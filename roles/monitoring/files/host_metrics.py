@@ -18,6 +18,7 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
 
 SNAPSHOT = re.compile(r"\d{8}T\d{6}Z\.db")
 
@@ -29,6 +30,7 @@ HELP = {
     "quorate_drill_begin_time_seconds": "When the last drill of the latest backup began, in seconds since the epoch. 0 if none is recorded.",
     "quorate_drill_pass_time_seconds": "When a drill of the latest backup last passed, in seconds since the epoch. 0 if none is recorded.",
     "quorate_etcd_snapshot_time_seconds": "When the newest snapshot of etcd on this host was saved, in seconds since the epoch.",
+    "quorate_volume_backup_time_seconds": "When Velero had last saved a claim, as the playbook backup has found it, in seconds since the epoch. 0 for never.",
 }
 
 UNIT_PROPERTIES = "ActiveState,UnitFileState,NRestarts,ActiveEnterTimestampMonotonic"
@@ -56,7 +58,11 @@ def certificates(state: str) -> Iterator[tuple[str, float]]:
 def components(state: str) -> Iterator[tuple[str, float]]:
     """For each component that the collection installed, whether it is active."""
     names = sorted(name[:-5] for name in os.listdir(os.path.join(state, "components")) if name.endswith(".json"))
-    shown = output("systemctl", "show", f"--property={UNIT_PROPERTIES}", *(f"{name}.service" for name in names)) if names else ""
+    shown = (
+        output("systemctl", "show", f"--property={UNIT_PROPERTIES}", *(f"{name}.service" for name in names))
+        if names
+        else ""
+    )
     for name, lines in zip(names, shown.strip().split("\n\n")):
         states = dict(line.split("=", 1) for line in lines.splitlines())
         yield name, float(is_up(states))
@@ -75,12 +81,17 @@ def is_up(states: dict[str, str]) -> bool:
 def snapshots(folder: str) -> Iterator[float]:
     """When each snapshot was saved."""
     if os.path.isdir(folder):
-        yield from (os.path.getmtime(os.path.join(folder, name)) for name in os.listdir(folder) if SNAPSHOT.fullmatch(name))
+        yield from (
+            os.path.getmtime(os.path.join(folder, name)) for name in os.listdir(folder) if SNAPSHOT.fullmatch(name)
+        )
 
 
-def documents(state: str) -> Iterator[Mapping[str, Mapping[str, float]]]:
+def documents(state: str) -> Iterator[Mapping[str, Mapping[str, Any]]]:
     """The records of the cluster, if this host has them."""
-    with contextlib.suppress(FileNotFoundError, ValueError), open(os.path.join(state, "records.json"), encoding="utf-8") as file:
+    with (
+        contextlib.suppress(FileNotFoundError, ValueError),
+        open(os.path.join(state, "records.json"), encoding="utf-8") as file,
+    ):
         yield json.load(file)
 
 
@@ -96,7 +107,10 @@ def render(metrics: Mapping[str, Iterable[tuple[str, float]]]) -> str:
 def main() -> None:
     state, folder = sys.argv[1:]
     records = list(documents(state))
-    backups, drills = [one["backup"] for one in records if one["backup"]["time"]], [one.get("drill", {}) for one in records]
+    backups, drills = (
+        [one["backup"] for one in records if one["backup"]["time"]],
+        [one.get("drill", {}) for one in records],
+    )
     text = render(
         {
             "quorate_backup_has_keys": [("", backup["keys"]) for backup in backups],
@@ -106,6 +120,9 @@ def main() -> None:
             "quorate_drill_begin_time_seconds": [("", drill.get("begun", 0)) for drill in drills],
             "quorate_drill_pass_time_seconds": [("", drill.get("time", 0)) for drill in drills],
             "quorate_etcd_snapshot_time_seconds": [("", newest) for newest in sorted(snapshots(folder))[-1:]],
+            "quorate_volume_backup_time_seconds": [
+                (f'claim="{claim}"', saved) for backup in backups for claim, saved in backup.get("volumes", {}).items()
+            ],
         }
     )
     os.umask(0o022)

@@ -181,6 +181,19 @@ groups:
         annotations:
           summary: "The last good backup of Velero's schedule {{ $labels.schedule }} is older than a week, or there is none."
           runbook_url: docs/alerts.md#volumebackupold
+      # Only the hosts with the newest record count. Its time is the reference, because it changes only with a run of backup.
+      - alert: VolumeNotBackedUp
+        expr: >-
+          min by (claim) (
+          quorate_volume_backup_time_seconds
+          and on (instance) quorate_backup_time_seconds == scalar(max(quorate_backup_time_seconds))
+          ) < scalar(max(quorate_backup_time_seconds)) - 5 * 86400
+        for: 48h
+        labels:
+          severity: warning
+        annotations:
+          summary: "Velero's last backup of the claim {{ $labels.claim }} is older than a week, or there is none."
+          runbook_url: docs/alerts.md#volumenotbackedup
       # velero_backup_last_status is of no use: Velero sets it to success again within a minute.
       - alert: VolumeBackupFailed
         expr: >-

@@ -325,6 +325,9 @@ class Server(Member):
             result |= _cluster_state.describe_nodes(list(self.nodes().values()) if leader else [])
         if given.get("symptoms"):
             result["symptoms"] = {question: {} for question in _symptoms_model.PROBE_NAMES if leader}
+            # A test may write the results of some probes into this file of a master.
+            if leader and self.path("/symptoms.json").exists():
+                result["symptoms"] |= json.loads(self.path("/symptoms.json").read_text())
         if given.get("etcd_endpoints"):
             result["etcd"] = self.etcd_info({"endpoints": given["etcd_endpoints"], "required": False})
         return result

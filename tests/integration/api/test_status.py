@@ -33,6 +33,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
     _terminating,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _volume_times
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _findings,
     _parse,
@@ -967,6 +968,17 @@ def test_each_volume_needs_a_recent_copy_whatever_the_backup_reports(status):
         "warning: Velero has not saved the claim default/skipped for 9 days",
     ]
     assert set(status.commands) == {"velero --namespace=default backup create --from-schedule=daily --wait"}
+
+
+def test_records_get_the_time_of_each_claim_from_one_probe(status):
+    velero = Velero(status)
+    velero.install()
+    velero.back_up("last", {create_claim(status, "saved"): "Completed"}, days=0)
+    create_claim(status, "skipped")
+    question = {"servers": {"m1": status.cluster.server}, "gather": [], "symptoms": True, "probes": ["volume_backups"]}
+    [result] = status.cluster.run_playbook("cluster_info", **question)["symptoms"].values()
+    times = _volume_times.select_oldest(result, now=int(examples.NOW) + 1)
+    assert times == {"default/skipped": 0, "default/saved": examples.NOW}
 
 
 CSI = {"csi": {"driver": "disks.example.com", "volumeHandle": "disk"}}

@@ -70,3 +70,20 @@ tests:
       - expr: *uploads
         eval_time: 7d6h
         exp_samples: [{labels: '{instance="never"}', value: 1}, {labels: '{instance="stopped"}', value: 1}]
+
+  - name: of three volumes one is saved, one is skipped, and one is new, and a host has missed the last records
+    interval: 6h
+    input_series:
+      - {series: 'quorate_backup_time_seconds{instance="m1"}', values: 1000000+21600x32}
+      - {series: 'quorate_volume_backup_time_seconds{instance="m1", claim="shop/saved"}', values: 990000+21600x32}
+      - {series: 'quorate_volume_backup_time_seconds{instance="m1", claim="shop/skipped"}', values: 1000060x32}
+      - {series: 'quorate_volume_backup_time_seconds{instance="m1", claim="shop/new"}', values: 0x4 1100000+21600x27}
+      - {series: 'quorate_backup_time_seconds{instance="m2"}', values: 900000x32}
+      - {series: 'quorate_volume_backup_time_seconds{instance="m2", claim="shop/saved"}', values: 0x32}
+    promql_expr_test:
+      - expr: &volumes count by (claim) (ALERTS{alertname="VolumeNotBackedUp", alertstate="firing"})
+        eval_time: 7d
+        exp_samples: []
+      - expr: *volumes
+        eval_time: 7d6h
+        exp_samples: [{labels: '{claim="shop/skipped"}', value: 1}]

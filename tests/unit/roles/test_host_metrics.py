@@ -35,7 +35,8 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
     for name in states:
         (tmp_path / f"components/{name}.json").write_text("{}", encoding="utf-8")
     document = _document.Document(
-        backup={"time": 1500, "keys": True}, drill={"time": 1600, "snapshot": "a.db", "begun": 1700}
+        backup={"time": 1500, "keys": True, "volumes": {"shop/data": 0}},
+        drill={"time": 1600, "snapshot": "a.db", "begun": 1700},
     )
     (tmp_path / "records.json").write_text(_document.sign(document, secret="any"))
     snapshots = tmp_path / "snapshots"
@@ -79,6 +80,7 @@ def test_metrics_of_certificates_components_and_snapshots(tmp_path: Path) -> Non
         "quorate_drill_begin_time_seconds": "1700",
         "quorate_drill_pass_time_seconds": "1600",
         "quorate_etcd_snapshot_time_seconds": "2000",
+        'quorate_volume_backup_time_seconds{claim="shop/data"}': "0",
     }
     assert file.stat().st_mode & 0o777 == 0o644
 
