@@ -28,19 +28,22 @@ MAX_NODES_FOR_ALL_SERVERS = 100
 
 def probe_kubelets(context: ProbeContext) -> Iterator[Symptom]:
     """Ask each kubelet through the API servers. The subject of a symptom is the master that has failed."""
-    ports = {}
-    for node in _nodes.list_ready_nodes(context):
-        # A simulated node has no kubelet, and names no port.
-        if port := get_field(node, "status", "daemonEndpoints", "kubeletEndpoint", "Port"):
-            ports[node["metadata"]["name"]] = port
+    ports = _find_ports(context)
     deadline = time.monotonic() + TOTAL_SECONDS
+    server_errors: dict[str, _client.KubernetesError] = {}
 
     def ask(pair: tuple[str, str]) -> Optional[str]:
-        """Return None if the time is over."""
+        """Return None if the time is over, or if the API server is silent itself."""
         if time.monotonic() >= deadline:
             return None
         server, node = pair
-        return _ask_kubelet(context, server=server, node=node, port=ports[node])
+        if server in server_errors:
+            return None
+        try:
+            return _ask_kubelet(context, server=server, node=node, port=ports[node])
+        except _client.KubernetesError as error:
+            server_errors[server] = error
+            return None
 
     pairs = choose_pairs(list(context.reader.servers), list(ports))
     with ThreadPoolExecutor(THREADS) as pool:
@@ -50,6 +53,19 @@ def probe_kubelets(context: ProbeContext) -> Iterator[Symptom]:
     for (server, name), cause in zip(pairs, causes):
         if cause:
             yield Symptom(server, cause, is_serious=True, node=name)
+    # Last, so that what the other API servers have found stays in the result.
+    if server_errors:
+        raise server_errors[min(server_errors)]
+
+
+def _find_ports(context: ProbeContext) -> dict[str, int]:
+    """Return the port of the kubelet on each ready node."""
+    ports = {}
+    for node in _nodes.list_ready_nodes(context):
+        # A simulated node has no kubelet, and names no port.
+        if port := get_field(node, "status", "daemonEndpoints", "kubeletEndpoint", "Port"):
+            ports[node["metadata"]["name"]] = port
+    return ports
 
 
 def choose_pairs(servers: Sequence[str], nodes: Sequence[str]) -> list[tuple[str, str]]:

@@ -121,7 +121,7 @@ def run_probe(probe: Probe, context: ProbeContext) -> ProbeResult:
     time.sleep(PAUSE_SECONDS)
     elapsed = time.monotonic() - started
     second = _run_once(probe, dataclasses.replace(context, now=context.now + elapsed, fresh=True, limits=[]))
-    if first.failure or probe.identify is None:
+    if probe.identify is None or (first.failure and not second.failure):
         return second
     first_keys = {probe.identify(symptom) for symptom in first.symptoms}
     persistent = tuple(symptom for symptom in second.symptoms if probe.identify(symptom) in first_keys)
