@@ -313,8 +313,30 @@ class Addons(TypedDict):
     deployments: list[str]  # in kube-system, which the collection has applied
 
 
-class Sections(TypedDict, total=False):
-    """The module host_facts returns all up to C(reboot).
+class OptionalSections(TypedDict, total=False):
+    """The sections that the module host_facts may leave out."""
+
+    addons: Addons  # only on request, and if the API answers
+    dns: Dns  # only on request
+    etcd_events: EtcdEvents  # only on members of the etcd for Events
+    network: Network  # only on request
+    # Only on nodes. The key says what old pods still do until they are recreated. The value has their known names.
+    outdated_pods: dict[str, list[str]]
+    apparmor_denies_signals: list[str]  # profiles of container runtimes; only if there are any
+    overrides: dict[str, Overrides]  # by component; only if there are any
+    # The journal line that shows it, for each container runtime with damaged data. Only if there is one.
+    runtime_damage: dict[str, str]
+    unwritable_directories: dict[str, str]  # those that new pods need, each with its error; only on request
+    has_full_conntrack_table: bool  # only on request
+    trusted_cas: dict[str, str]  # the digest of each file of the collection in the trust store; only if there are any
+    lost_address: str  # the address that etcd or kubelet is set up for; only if no interface has it
+    token_issuers: list[str]  # of the API server, of which the first signs; only if its unit tells them
+    # What the binaries of an unfinished first run take of the space below each path; only if there are any.
+    binary_space: dict[str, float]
+
+
+class Sections(OptionalSections, total=False):
+    """The module host_facts always returns the sections that this class adds, except C(restarts).
 
     A module that changes a host returns what it has changed, and its action merges that in.
     """
@@ -339,23 +361,6 @@ class Sections(TypedDict, total=False):
     # The digests of what this master has applied. Each is None if the API has something else.
     objects: dict[str, str | None] | None
     reboot: Reboot | None  # None in most playbooks
-    addons: Addons  # only on request, and if the API answers
-    dns: Dns  # only on request
-    etcd_events: EtcdEvents  # only on members of the etcd for Events
-    network: Network  # only on request
-    # Only on nodes. The key says what old pods still do until they are recreated. The value has their known names.
-    outdated_pods: dict[str, list[str]]
-    apparmor_denies_signals: list[str]  # profiles of container runtimes; only if there are any
-    overrides: dict[str, Overrides]  # by component; only if there are any
-    # The journal line that shows it, for each container runtime with damaged data. Only if there is one.
-    runtime_damage: dict[str, str]
-    unwritable_directories: dict[str, str]  # those that new pods need, each with its error; only on request
-    has_full_conntrack_table: bool  # only on request
-    trusted_cas: dict[str, str]  # the digest of each file of the collection in the trust store; only if there are any
-    lost_address: str  # the address that etcd or kubelet is set up for; only if no interface has it
-    token_issuers: list[str]  # of the API server, of which the first signs; only if its unit tells them
-    # What the binaries of an unfinished first run take of the space below each path; only if there are any.
-    binary_space: dict[str, float]
     restarts: dict[str, Restart]  # what this run has restarted
 
 

@@ -14,7 +14,7 @@ import typing
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Report
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import OptionalSections, Report
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 
 MAX_OBSERVATION_BYTES = 4 * 2**20
@@ -132,25 +132,7 @@ def _build_field_shapes(typed_dict: Any) -> dict[str, Shape]:
 
 
 SECTIONS = _build_field_shapes(Report)
-OPTIONAL_SECTIONS = {
-    name: SECTIONS[name]
-    for name in (
-        "addons",
-        "apparmor_denies_signals",
-        "binary_space",
-        "dns",
-        "etcd_events",
-        "has_full_conntrack_table",
-        "lost_address",
-        "network",
-        "outdated_pods",
-        "overrides",
-        "runtime_damage",
-        "token_issuers",
-        "trusted_cas",
-        "unwritable_directories",
-    )
-}
+OPTIONAL_SECTIONS = _build_field_shapes(OptionalSections)
 REQUIRED_SECTIONS = {name: shape for name, shape in SECTIONS.items() if name not in (*OPTIONAL_SECTIONS, "restarts")}
 """Sections that the module host_facts always returns. Other modules return only the sections that they changed."""
 

@@ -127,6 +127,12 @@ def test_missing_section_is_a_problem(name: str) -> None:
     )
 
 
+def test_whole_observation_may_have_optional_sections_but_no_restarts() -> None:
+    assert find_problem({**COMPLETE, "lost_address": "192.0.2.1", "trusted_cas": {}}, whole=True) == ""
+    assert find_problem({**COMPLETE, "lost_address": 1}, whole=True) == "observation.lost_address is not a string"
+    assert find_problem({**COMPLETE, "restarts": {}}, whole=True) == "observation.restarts is unknown"
+
+
 def test_update_from_a_module_may_have_only_some_sections() -> None:
     assert find_problem({"files": {"/a": FILE}, "restarts": {"kubelet": {"at": 1, "seconds": 2.5}}}, whole=False) == ""
     assert find_problem({"files": {"/a": FILE}, "other": 1}, whole=False) == "observation.other is unknown"
