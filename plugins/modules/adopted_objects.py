@@ -116,6 +116,10 @@ def main() -> None:
         objects = AdoptedObjects(_client.build_module_client(module.params), module.params, apply=apply)
         timeout = seconds if apply else 0
         waiting = _polling.wait_for_pending(lambda: ensure_state(objects), timeout=timeout, poll=POLL_SECONDS)
+        if waiting and apply and is_last_attempt:
+            # Only once, because Events are expensive to search.
+            objects.reads_events = True
+            waiting = ensure_state(objects)
 
     result = {
         "changed": bool(objects.changes),

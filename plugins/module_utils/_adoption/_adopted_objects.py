@@ -54,6 +54,7 @@ class AdoptedObjects:
         self._options = options
         self._apply = apply
         self.changes: list[str] = []
+        self.reads_events = False
 
     def _merge(self, path: ApiPath, patch: Mapping[str, Any] | None, description: str) -> bool:
         """Apply a merge patch if there is one. Return whether that is a change."""
@@ -141,7 +142,8 @@ class AdoptedObjects:
             for name in self._options["daemon_sets"]
             if name not in staying
         ]
-        waiting += _pod_events.describe_pod_problems(self._client, staying.values())
+        warnings = _pod_events.read_warnings(self._client, staying.values()) if self.reads_events else {}
+        waiting += _readiness.describe_pod_problems(staying.values(), warnings=warnings)
         node_problem = _readiness.find_condition_problem(node, "Ready", since=self._options["since"])
         if node_problem:
             waiting.append(node_problem)

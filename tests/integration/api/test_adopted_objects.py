@@ -63,3 +63,31 @@ def test_masters_get_traffic_of_load_balancers_if_no_other_node_does(cluster):
     cluster.create_node("worker")
     assert finish_with_label_on("master") == ["node/master"]
     assert finish_with_label_on("--all") == []
+
+
+def count_event_lists(cluster):
+    lines = cluster.api.request("/metrics").text.splitlines()
+    counters = [line for line in lines if line.startswith("apiserver_request_total{") and 'resource="events"' in line]
+    return sum(int(line.split()[-1]) for line in counters if 'verb="LIST"' in line)
+
+
+def test_events_of_a_pod_that_does_not_start_are_read_once(cluster):
+    cluster.create_node("slow")
+    owner = {"apiVersion": "apps/v1", "kind": "DaemonSet", "name": "network", "uid": "1", "controller": True}
+    metadata = {"name": "network-1", "namespace": "default"}
+    spec = {"nodeName": "slow", "containers": [{"name": "main", "image": "pause"}]}
+    cluster.create(
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {**metadata, "ownerReferences": [owner]}, "spec": spec}
+    )
+    container = {"name": "main", "image": "pause", "state": {"waiting": {"reason": "ContainerCreating"}}}
+    cluster.patch("/api/v1/namespaces/default/pods/network-1/status", {"status": {"containerStatuses": [container]}})
+    pod = {"kind": "Pod", "uid": cluster.get("pod", "network-1")["metadata"]["uid"], **metadata}
+    warning = {"type": "Warning", "reason": "FailedMount", "message": "the ConfigMap is missing", "involvedObject": pod}
+    cluster.create({"apiVersion": "v1", "kind": "Event", "metadata": metadata, **warning})
+
+    before = count_event_lists(cluster)
+    result = cluster.run_module(
+        "adopted_objects", state="reinstated", node="slow", daemon_sets=["default/network"], wait_timeout=4
+    )
+    assert "the ConfigMap is missing" in result["msg"]
+    assert count_event_lists(cluster) == before + 1
