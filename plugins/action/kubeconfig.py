@@ -34,6 +34,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "renew_only": {"type": "bool", "default": False},
     "keep_server": {"type": "bool", "default": False},
     "other_servers": {"type": "dict", "default": {}},
+    "key_copies": {"type": "list", "elements": "path", "default": [], "no_log": False},
     "pki_directory": {"type": "path", "required": True},
     "passphrase": {"type": "str", "default": "", "no_log": True},
 }
@@ -60,7 +61,8 @@ class ActionModule(_base.LocalAction):
         # Ansible does not read files as inventory whose name ends with .bak.
         backup = f"{path}.backup-{format_timestamp()}.bak"
         if (reasons or os.path.exists(path)) and not self._task.check_mode:
-            _git.ignore_file(path)
+            for secret_file in (path, *arguments["key_copies"]):
+                _git.ignore_file(secret_file)
         if reasons and not self._task.check_mode:
             store.check_signer(AUTHORITY, store.choose_client_ca_file(AUTHORITY))
             # Ansible can run this task for several hosts at once. Only the first one writes the file.

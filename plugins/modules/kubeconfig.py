@@ -34,6 +34,12 @@ options:
       - Whether an existing file keeps its server if that is one of O(other_servers), and O(server) is none of them.
     type: bool
     default: false
+  key_copies:
+    description:
+      - Internal. Files to which later tasks copy the key. Git ignores them like the kubeconfig.
+    type: list
+    elements: path
+    default: []
   other_servers:
     description:
       - URLs of further API servers, by name. Each gets its own context C(USER@CLUSTER-NAME). Use one if O(server) does not respond.

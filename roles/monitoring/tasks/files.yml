@@ -14,6 +14,7 @@
 - name: Write the client certificate of Prometheus, as a kubeconfig
   quorate.kubernetes.kubeconfig:
     path: "{{ __monitoring_kubeconfig }}"
+    key_copies: ["{{ monitoring_directory }}/client.key"]
     common_name: monitoring
     organizations: [system:monitoring]
     server: "{{ cluster_topology.api.endpoint }}"
@@ -22,13 +23,6 @@
     pki_directory: "{{ monitoring_pki_directory }}"
     passphrase: "{{ monitoring_pki_passphrase }}"
   register: __monitoring_certificate
-
-- name: Keep the key out of Git
-  ansible.builtin.lineinfile:
-    path: "{{ monitoring_directory }}/.gitignore"
-    line: /client.key
-    create: true
-    mode: "0644"
 
 - name: Write the certificate and key files for Prometheus
   ansible.builtin.copy:

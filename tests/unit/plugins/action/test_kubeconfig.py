@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import subprocess
 import time
 from pathlib import Path
 from typing import Any
@@ -139,3 +140,14 @@ def test_existing_file_keeps_the_inner_address_of_its_master(node: ControlNode) 
     node.path.unlink()
     node.run(server=outer, other_servers={"m1": inner}, keep_server=True)
     assert yaml.safe_load(node.path.read_bytes())["clusters"][0]["cluster"]["server"] == outer
+
+
+def test_git_ignores_the_copies_of_the_key(tmp_path: Path) -> None:
+    subprocess.run(["git", "init", "--quiet"], cwd=tmp_path, check=True)
+    node = ControlNode(tmp_path)
+
+    def is_ignored_after_run(*, check_mode: bool) -> bool:
+        node.run(check_mode=check_mode, key_copies=[str(tmp_path / "client.key")])
+        return subprocess.run(["git", "check-ignore", "client.key"], cwd=tmp_path, check=False).returncode == 0
+
+    assert (is_ignored_after_run(check_mode=True), is_ignored_after_run(check_mode=False)) == (False, True)
