@@ -136,6 +136,17 @@ def test_newest_snapshots_are_kept_and_a_future_name_pushes_none_out(member, tea
     assert team.list_files() == ["snapshots/20270101T000000Z.db", ARCHIVE]
 
 
+def test_metric_has_the_time_of_the_uploaded_snapshot(member):
+    member.ssh("mkdir -p /var/lib/quorate/metrics")
+    try:
+        name, _state = save_and_upload(member)
+        metrics = member.ssh("cat /var/lib/quorate/metrics/*.prom")
+    finally:
+        member.ssh("rm -r /var/lib/quorate/metrics")
+    subprocess.run(["promtool", "check", "metrics"], input=f"{metrics}\n", text=True, check=True)
+    assert abs(int(metrics.split()[-1]) - int(member.ssh(f"stat -c %Y {SNAPSHOTS}/{name}"))) <= 1
+
+
 def test_time_of_an_upload_is_that_of_the_server(team, tmp_path):
     (tmp_path / "file").write_text("planted")
     subprocess.run(["touch", "--date=2099-01-02", tmp_path / "file"], check=True)
