@@ -144,6 +144,8 @@ class ReplicaGuard:
                 pod = replica
             elif not _replicas.is_ready(replica) or self._has_come_back(replica, workload):
                 others.append(replica)
+            elif self._has_lost_node(replica):
+                continue
             elif _replicas.is_available(replica, workload, now=time.time()):
                 return Verdict()
             else:
@@ -185,6 +187,16 @@ class ReplicaGuard:
             return bool(name)
         node = self._client.get(_client.NODES.path(name=name))
         return bool(node and _is_cordoned_by_run(node))
+
+    def _has_lost_node(self, pod: KubernetesObject) -> bool:
+        """Return whether the Node of a pod was deleted. The pod stays ready until Kubernetes deletes it, a minute later."""
+        name = pod["spec"].get("nodeName")
+        try:
+            return bool(name) and not self._client.get(_client.NODES.path(name=name))
+        except _client.KubernetesError as error:
+            if error.status != 403:
+                raise
+            return False
 
     def _list_replicas(self, name: _replicas.Workload, workload: KubernetesObject) -> Iterator[KubernetesObject]:
         """Yield the pods of a workload. It may have thousands, and mostly the first page has a ready one."""

@@ -100,3 +100,29 @@ def test_last_replica_goes_early_only_if_no_node_will_take_the_other(
             holds.append(bool(verdict.hold))
         clock.sleep(100)
     assert holds == [True, waits, False]
+
+
+class RemovedNodeApi(PendingApi):
+    """The second pod still counts as ready, although its Node is gone."""
+
+    def __init__(self) -> None:
+        super().__init__({"spec": {}}, has_autoscaler=False)
+        self.pods = FakeApi(2).pods
+        self.pods[1]["spec"] = {"nodeName": "removed"}
+
+    def get(self, path: str) -> Any:
+        return None if path.endswith("/nodes/removed") else self.workload
+
+
+def test_pod_of_a_removed_node_is_no_other_replica(monkeypatch: pytest.MonkeyPatch) -> None:
+    clock = Clock()
+    monkeypatch.setattr(_replica_guard, "time", clock)
+    api: Any = RemovedNodeApi()
+    guard = _replica_guard.ReplicaGuard(api, options={"w1": _replica_guard.GuardOptions()}, seconds=150, since=0)
+    for _look in range(2):
+        with guard.judge(api.pods[0]) as verdict:
+            assert verdict.hold
+        clock.sleep(60)
+    api.pods[1]["spec"] = {"nodeName": "w2"}
+    with guard.judge(api.pods[0]) as verdict:
+        assert verdict == _replica_guard.Verdict()
