@@ -13,6 +13,8 @@ from .process import as_root, run
 
 # The PATH of an ordinary user lacks sbin.
 SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin"
+# With podman's own limits, setrlimit fails on some machines.
+ULIMITS = ("--ulimit", "nofile=20000:20000", "--ulimit", "nproc=20000:20000")
 
 
 @functools.cache
@@ -23,5 +25,9 @@ def find_runtime() -> str:
     return str(apt.unpack("runc", cache=paths.cache()) / "usr/sbin/runc")
 
 
+def build_podman_command(*words: str) -> list[str]:
+    return as_root(["podman", "--runtime", find_runtime(), *words])
+
+
 def podman(*words: str, check: bool = True, timeout: float | None = 180) -> str:
-    return run(as_root(["podman", "--runtime", find_runtime(), *words]), check=check, timeout=timeout).stdout
+    return run(build_podman_command(*words), check=check, timeout=timeout).stdout

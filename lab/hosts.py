@@ -16,6 +16,7 @@ from pathlib import PurePath
 from typing import Any
 
 from . import machine
+from .engine import ULIMITS
 from .inventory import CONTAINER, Host
 from .process import LabError
 
@@ -122,7 +123,7 @@ def arguments(host: Host, *, inventory: PurePath, image: str) -> list[str]:
         "--pids-limit",
         "-1",
     ]
-    flags += ["--ulimit", "nofile=20000:20000", "--ulimit", "nproc=20000:20000", "--log-opt", "max-size=1mb"]
+    flags += [*ULIMITS, "--log-opt", "max-size=1mb"]
     if host.is_machine:
         # A shutdown is slow if QEMU has to emulate the processor.
         flags += ["--stop-signal", "SIGTERM", "--stop-timeout", "120", "--volume", f"{disk}:/disks"]

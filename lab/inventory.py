@@ -23,7 +23,8 @@ CONTAINER = "container"
 MACHINE = "machine"
 ARM64_MACHINE = "arm64"
 SELINUX_MACHINE = "selinux"
-MACHINES = (MACHINE, ARM64_MACHINE, SELINUX_MACHINE)
+HARDENED_MACHINE = "hardened"
+MACHINES = (MACHINE, ARM64_MACHINE, SELINUX_MACHINE, HARDENED_MACHINE)
 # Containers with another distribution than Debian 12, which the tests of the collection use: Debian 13 and Ubuntu 24.04.
 SUITES = ("trixie", "noble")
 # A container with cloud-init. Only the cloud of the lab makes these, not an inventory.

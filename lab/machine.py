@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from . import image, setup
-from .inventory import ARM64_MACHINE, MACHINE, SELINUX_MACHINE, Host
+from .inventory import ARM64_MACHINE, HARDENED_MACHINE, MACHINE, SELINUX_MACHINE, Host
 from .paths import Cache
 from .process import LabError
 
@@ -58,21 +58,30 @@ class Model:
     """A kind of virtual machine.
 
     Attributes:
+        kernel: the flavour of the kernel, if it is not named after the architecture.
         further: its packages besides the kernel and those of a small server.
         hooks: shell commands that mmdebstrap runs last.
     """
 
     processor: Processor
     suite: str = image.SUITE
+    kernel: str = ""
     further: tuple[str, ...] = ("apparmor",)
     hooks: tuple[str, ...] = ()
 
     @property
     def packages(self) -> tuple[str, ...]:
-        return (f"linux-image-{self.processor.architecture}", *self.further, *image.SERVER_PACKAGES)
+        return (f"linux-image-{self.kernel or self.processor.architecture}", *self.further, *image.SERVER_PACKAGES)
 
 
 IPTABLES_MODULES = r".*/(nft_compat|xt_.*|ip6?t_.*|ip6?_tables|ip6?table_.*|ip_set.*)\.ko.*"
+# An emulated processor would need minutes to install the packages of a node.
+NODE_PACKAGES = ("conntrack", "haproxy", "ipset", "iptables", "nftables")
+# The scanner, and what its remediations would install.
+HARDENING_PACKAGES = (
+    "openscap-scanner", "aide", "apparmor", "apparmor-utils", "auditd", "audispd-plugins", "cron", "libpam-pwquality", "rsyslog",
+    "systemd-journal-remote",
+)  # fmt: skip
 
 MODELS: Mapping[str, Model] = {
     MACHINE: Model(AMD64),
@@ -81,22 +90,24 @@ MODELS: Mapping[str, Model] = {
     SELINUX_MACHINE: Model(
         AMD64,
         suite="trixie",
-        # An emulated processor would need minutes to install those of a node.
-        further=(
-            "auditd",
-            "policycoreutils",
-            "selinux-policy-default",
-            "conntrack",
-            "haproxy",
-            "ipset",
-            "iptables",
-            "nftables",
-        ),
+        further=("auditd", "policycoreutils", "selinux-policy-default", *NODE_PACKAGES),
         hooks=(
             'systemctl --root "$1" mask haproxy.service',
             'sed -i s/^SELINUX=.*/SELINUX=enforcing/ "$1/etc/selinux/config"',
             f'find "$1/usr/lib/modules" -regextype posix-extended -regex "{IPTABLES_MODULES}" -delete',
             'chroot "$1" depmod "$(ls "$1/usr/lib/modules")"',
+        ),
+    ),
+    # Ubuntu 24.04 before hardening.py has hardened it.
+    HARDENED_MACHINE: Model(
+        AMD64,
+        suite=image.UBUNTU,
+        kernel="virtual",
+        further=("initramfs-tools", "fapolicyd", *HARDENING_PACKAGES, *NODE_PACKAGES),
+        hooks=(
+            'systemctl --root "$1" mask haproxy.service motd-news.timer',
+            'systemctl --root "$1" disable fapolicyd.service',
+            'ln -sf boot/vmlinuz boot/initrd.img "$1/"',
         ),
     ),
 }

@@ -17,7 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import TypeVar
 
-from . import cloud_image, firewall, image, machine, red_hat, ssh
+from . import cloud_image, firewall, hardening, image, machine, red_hat, ssh
 from .engine import find_runtime, podman
 from .hosts import (
     LABEL,
@@ -31,7 +31,7 @@ from .hosts import (
     select_user_hosts_in_the_way,
     volume,
 )
-from .inventory import ARM64_MACHINE, CLOUD, CONTAINER, MACHINES, RED_HAT, SUITES, Host
+from .inventory import ARM64_MACHINE, CLOUD, CONTAINER, HARDENED_MACHINE, MACHINES, RED_HAT, SUITES, Host
 from .paths import Cache
 from .process import LabError, as_root, last_lines, print_status, run
 
@@ -59,6 +59,7 @@ IMAGES: Mapping[str, Callable[..., str]] = {
     CLOUD: cloud_image.ensure,
     RED_HAT: red_hat.ensure,
     **{kind: functools.partial(machine.ensure, kind=kind) for kind in MACHINES},
+    HARDENED_MACHINE: hardening.ensure,
     **{suite: functools.partial(image.ensure, suite=suite) for suite in SUITES},
 }
 
