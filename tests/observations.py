@@ -47,6 +47,8 @@ def system(*addresses, **changes):
         "widest_routes": [],
         "exposed_addresses": [],
         "has_cloud_setup": False,
+        "fapolicyd_rules": [],
+        "sysctl_conf_stops_forwarding": False,
         "lacks_apparmor_parser": False,
         "glibc": "2.36",
         "folders": {},

@@ -73,6 +73,9 @@ ADDONS = (STORAGE, ADDRESSES, INGRESS)
 POLICY_ENGINE = "kube-network-policies"
 POD_ISOLATION = "pod-isolation"
 
+SCRIPT_DIRECTORY = "/usr/local/lib/quorate/"
+"""Where components have the Python scripts of the collection."""
+
 
 @dataclasses.dataclass(frozen=True)
 class ApiIdentity:

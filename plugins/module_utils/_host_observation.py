@@ -77,6 +77,8 @@ class System(TypedDict):
     widest_routes: list[str]  # a few IPv4 destinations, such as 0.0.0.0/0; only of a new host
     exposed_addresses: list[str]  # public IPv4 addresses, unless ufw or a packet filter refuses connections by default
     has_cloud_setup: bool  # whether nm-cloud-setup is enabled
+    fapolicyd_rules: list[str]  # those that it enforces
+    sysctl_conf_stops_forwarding: bool  # whether /etc/sysctl.conf has net.ipv4.ip_forward = 0
     lacks_apparmor_parser: bool
     glibc: str
     folders: dict[str, DirectoryAccess]

@@ -15,7 +15,7 @@ INSTALL_ADVICE = (
 
 REMEDIES = {
     "absent": f"its kernel does not have it. {INSTALL_ADVICE}",
-    "forbidden": "a file in /etc/modprobe.d forbids it. Remove that line",
+    "forbidden": "a file in /etc/modprobe.d forbids it. Remove its lines 'install' and 'blacklist'",
     "locked": "kernel.modules_disabled is 1. List it in /etc/modules-load.d, and reboot",
 }
 

@@ -17,7 +17,7 @@ from tests.manual.pages import ROOT
 ROLES = sorted(path.parents[1] for path in ROOT.glob("roles/*/meta/argument_specs.yml"))
 # These begin like the variables of a role: a group, a value of hook_step, and the variables of the rulebook heal_etcd.
 NO_VARIABLES = {"etcd_spares", "reboot_hosts", "etcd_arguments", "etcd_inventory"}
-FOREIGN_UNITS = {"firewalld", "haproxy", "nftables", "nm-cloud-setup", "systemd-journald"}
+FOREIGN_UNITS = {"fapolicyd", "firewalld", "haproxy", "nftables", "nm-cloud-setup", "systemd-journald"}
 # Their operands are units.
 UNIT_VERBS = {
     "cat",

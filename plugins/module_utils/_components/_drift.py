@@ -103,11 +103,25 @@ def _check_nftables_table(table: str) -> list[str]:
 
 def _read_lines(files: Sequence[str], directory: str) -> list[str]:
     """Read those of the files that are in a directory, without comments and empty lines."""
-    lines = []
-    for path in files:
-        if os.path.dirname(path) == directory:
-            lines += [line.strip() for line in _files.read_text(path).splitlines()]
+    return _list_lines(_read_files(files, directory))
+
+
+def _read_files(files: Sequence[str], directory: str) -> str:
+    return "\n".join(_files.read_text(path) for path in files if os.path.dirname(path) == directory)
+
+
+def _list_lines(text: str) -> list[str]:
+    lines = [line.strip() for line in text.splitlines()]
     return [line for line in lines if line and not line.startswith(("#", ";"))]
+
+
+def list_wanted_settings(text: str) -> list[str]:
+    """Return the lines of our file in sysctl.d, including those that OpenSCAP has turned into comments.
+
+    Its remediations do that to each line that contradicts the profile, and then change the kernel.
+    """
+    restored = re.sub(r"(?m)^(# )+(?=-[\w./-]+ = )", "", text)
+    return _list_lines(restored)
 
 
 def compare_kernel_settings(lines: Sequence[str], root: str = "/proc/sys") -> Iterator[Difference]:
@@ -147,7 +161,7 @@ def _to_sysctl_path(name: str) -> str:
 
 
 def _check_sysctls(files: Sequence[str]) -> Iterator[Difference]:
-    return compare_kernel_settings(_read_lines(files, "/etc/sysctl.d"))
+    return compare_kernel_settings(list_wanted_settings(_read_files(files, "/etc/sysctl.d")))
 
 
 def _check_proxy_rules(files: Sequence[str]) -> Iterator[Difference]:

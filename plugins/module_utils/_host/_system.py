@@ -22,11 +22,13 @@ import sys
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _fapolicyd
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
     _files,
     _host,
     _network,
     _temporary_listeners,
+    _units,
 )
 
 if TYPE_CHECKING:
@@ -46,6 +48,7 @@ UPSTREAM_RESOLVERS = ("/run/NetworkManager/no-stub-resolv.conf", "/run/dnsmasq/r
 CNI_DIRECTORY = "/etc/cni/net.d"
 UFW_SETTINGS = "/etc/ufw/ufw.conf"
 FSTAB = "/etc/fstab"
+SYSCTL_CONF = "/etc/sysctl.conf"
 MAX_ROUTES = 32
 
 CLOUD_SETUP = "/etc/systemd/system/*.wants/nm-cloud-setup.*"
@@ -90,6 +93,8 @@ def observe(*, modules: Iterable[str], folders: Mapping[str, str], new: bool) ->
         "firewall": firewall,
         "exposed_addresses": public if is_exposed else [],
         "has_cloud_setup": has_cloud_setup(),
+        "fapolicyd_rules": read_fapolicyd_rules(),
+        "sysctl_conf_stops_forwarding": stops_forwarding(_read_text(SYSCTL_CONF)),
         "widest_routes": parse_widest_routes(_read_text("/proc/net/route")) if new else [],
         "lacks_apparmor_parser": _lacks_apparmor_parser(),
         "glibc": _read_glibc_version(),
@@ -106,6 +111,21 @@ def has_cloud_setup(links: str = CLOUD_SETUP) -> bool:
     enabled = [link for link in glob.glob(links) if os.path.exists(link)]
     masks = [os.path.join(os.path.dirname(link), os.pardir, "nm-cloud-setup.service") for link in enabled]
     return any(os.path.realpath(mask) != os.devnull for mask in masks)
+
+
+def read_fapolicyd_rules() -> list[str]:
+    """Return the rules that fapolicyd enforces; none if it does not run, or is permissive."""
+    settings = _read_text(_fapolicyd.SETTINGS_FILE)
+    if not settings or _fapolicyd.is_permissive(settings) or not _units.find_running_services([_fapolicyd.SERVICE]):
+        return []
+    texts = (_read_text(path) for path in _fapolicyd.RULES_FILES)
+    return _fapolicyd.parse_rules(next(filter(None, texts), ""))
+
+
+def stops_forwarding(settings: str) -> bool:
+    """Return whether a text in the format of sysctl.conf leaves IP forwarding off."""
+    values = re.findall(r"(?m)^\s*-?net[./]ipv4[./]ip_forward\s*=\s*(\d+)", settings)
+    return values[-1:] == ["0"]
 
 
 def _list_listeners(protocol: str) -> list[Listener]:
@@ -208,14 +228,26 @@ def find_unloadable_modules(modules: Iterable[str]) -> dict[str, str]:
     is_locked = _read_text("/proc/sys/kernel/modules_disabled").strip() == "1"
     reasons = {}
     for name in find_unloaded_modules(modules):
-        result = _host.run(["modprobe", "--dry-run", "--verbose", "--", name], check=False)
+        result = _try_module(name)
         if result.code:
             reasons[name] = "absent"
-        elif re.search(r"(?m)^install\s+\S*\b(true|false)\b", result.out):
+        elif _is_forbidden(name, steps=result.out):
             reasons[name] = "forbidden"
         elif is_locked and result.out.strip():
             reasons[name] = "locked"
     return reasons
+
+
+def _is_forbidden(name: str, *, steps: str) -> bool:
+    """Return whether modprobe.d keeps a module from being loaded at boot. C(steps) are those that modprobe would take."""
+    if re.search(r"(?m)^install\s+\S*\b(true|false)\b", steps):
+        return True
+    # Unlike modprobe, systemd-modules-load skips a module that is on the blacklist.
+    return bool(steps.strip()) and not _try_module(name, "--use-blacklist").out.strip()
+
+
+def _try_module(name: str, *options: str) -> _host.CommandResult:
+    return _host.run(["modprobe", "--dry-run", "--verbose", *options, "--", name], check=False)
 
 
 def detect_firewall(*, new: bool) -> str:

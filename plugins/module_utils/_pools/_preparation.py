@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall, _kernel_modules, _selinux
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _fapolicyd, _firewall, _kernel_modules, _selinux
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _host, _system, _units
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import SystemSettings
@@ -43,6 +43,7 @@ def _find_problems(system: SystemSettings, *, firewall: str) -> Iterator[str]:
     if system["allows_selinux"]:
         label = _system.inspect_directory(directory, user="")["label"]
         yield from _selinux.find_directory_problems(selinux_files, directory=directory, label=label)
+    yield from _fapolicyd.find_problems(_system.read_fapolicyd_rules(), programs_directory=directory)
     for name in system["abilities"]:
         reason = _abilities.observe(name)
         if reason:

@@ -16,6 +16,7 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import (
     _component_table,
+    _fapolicyd,
     _firewall,
     _kernel_modules,
     _selinux,
@@ -63,6 +64,7 @@ def check(facts: PreflightFacts, host: Host, observation: Observation) -> Iterat
     yield from _check_firewall(host, observation)
     yield from _check_exposure(host, observation)
     yield from _check_directories(host, observation)
+    yield from _check_fapolicyd(host, observation)
     yield from _check_unit_overrides(host, observation, is_error=facts.applies_inventory)
     if "node" in host["kinds"]:
         yield from _check_node(host, observation, _network.PLUGINS[facts.topology["network"]["plugin"]])
@@ -75,6 +77,7 @@ def check(facts: PreflightFacts, host: Host, observation: Observation) -> Iterat
 def check_running_node(host: Host, observation: Observation, *, plugin: NetworkPlugin) -> Iterator[PreflightFinding]:
     """Yield what keeps the pods of a running node from working."""
     yield from _check_address(host, observation)
+    yield from _check_fapolicyd(host, observation)
     yield from _check_node(host, observation, plugin)
 
 
@@ -84,6 +87,7 @@ def check_spare(host: Host, observation: Observation) -> Iterator[PreflightFindi
         observation, kinds=[*host["kinds"], "etcd"], requirements=host["requirements"]
     )
     yield from _check_address(host, observation)
+    yield from _check_fapolicyd(host, observation)
     yield from _check_ports(_ports.list_host_ports({**host, "kinds": ["etcd"]}), observation)
 
 
@@ -197,6 +201,12 @@ def _check_firewall(host: Host, observation: Observation) -> Iterator[PreflightF
     )
 
 
+def _check_fapolicyd(host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+    rules = observation["system"]["fapolicyd_rules"]
+    for text in _fapolicyd.find_problems(rules, programs_directory=host["expects"]["programs_directory"]):
+        yield PreflightFinding(text, WARNING if observation["components"] else ERROR)
+
+
 def _check_directories(host: Host, observation: Observation) -> Iterator[PreflightFinding]:
     running = {name for name, component in observation["components"].items() if component["unit"]["process"]}
     for path, directory in observation["system"]["folders"].items():
@@ -238,7 +248,15 @@ def _find_directory_problem(
 
 def _check_node(host: Host, observation: Observation, plugin: NetworkPlugin) -> Iterator[PreflightFinding]:
     severity = WARNING if "kubelet" in observation["components"] else ERROR
-    return (PreflightFinding(text, severity) for text in _find_node_problems(host, observation["system"], plugin))
+    for text in _find_node_problems(host, observation["system"], plugin):
+        yield PreflightFinding(text, severity)
+    # At boot, the file of the collection wins. So the node works until somebody runs one of these commands.
+    if observation["system"]["sysctl_conf_stops_forwarding"]:
+        yield PreflightFinding(
+            "Its /etc/sysctl.conf has net.ipv4.ip_forward = 0, so 'sysctl -p' or 'sysctl --system' would cut off its "
+            "pods. Remove that line, and exempt nodes from the rule that writes it. See docs/hardened-hosts.md.",
+            WARNING,
+        )
 
 
 def _find_node_problems(host: Host, system: System, plugin: NetworkPlugin) -> Iterator[str]:

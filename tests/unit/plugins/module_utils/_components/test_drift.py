@@ -39,6 +39,17 @@ def test_kernel_settings(tmp_path, line, expected):
     assert list(_drift.compare_kernel_settings([line], str(tmp_path))) == expected
 
 
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        pytest.param("# -net.ipv4.ip_forward = 1\n-a.b = 2\n", ["-net.ipv4.ip_forward = 1", "-a.b = 2"], id="OpenSCAP"),
+        pytest.param("# A leading - is fine\n# a.b = 2\n# - a.b = 2\n", [], id="comments of a template"),
+    ],
+)
+def test_setting_that_a_remediation_has_turned_into_a_comment_is_still_wanted(text, expected):
+    assert _drift.list_wanted_settings(text) == expected
+
+
 def test_difference_that_survives_a_start_is_no_drift_unless_pods_need_it():
     forwarding, printed = Difference("net.ipv4.ip_forward is 0 instead of 1"), Difference("a.b is 16 instead of 0x10")
     with mock.patch.dict(_drift.CHECKS, {"systemd-sysctl": lambda _files: iter([forwarding, printed])}):

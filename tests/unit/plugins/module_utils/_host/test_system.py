@@ -88,19 +88,23 @@ def test_disk_that_is_not_mounted(top):
 
 
 @pytest.mark.parametrize(
-    ("code", "output", "expected"),
+    ("code", "output", "is_blacklisted", "expected"),
     [
-        (0, "insmod /lib/modules/x.ko\n", {}),
-        (1, "", {"no_such": "absent"}),
-        (0, "install /bin/true \n", {"no_such": "forbidden"}),
+        (0, "insmod /lib/modules/x.ko\n", False, {}),
+        (1, "", False, {"no_such": "absent"}),
+        (0, "install /bin/true \n", False, {"no_such": "forbidden"}),
+        (0, "insmod /lib/modules/x.ko\n", True, {"no_such": "forbidden"}),
     ],
 )
-def test_unloadable_modules(code, output, expected):
+def test_unloadable_modules(code, output, is_blacklisted, expected):
+    def modprobe(command, **_options):
+        return _host.CommandResult(code, "" if is_blacklisted and "--use-blacklist" in command else output, "")
+
     with (
         mock.patch.object(_system.os.path, "exists", lambda path: path in ("/proc/modules", "/sys/module/is_loaded")),
         mock.patch.object(_system.shutil, "which", return_value="/sbin/modprobe"),
         mock.patch.object(_system, "_read_text", return_value="kernel/fs/built-in.ko\n"),
-        mock.patch.object(_host, "run", return_value=_host.CommandResult(code, output, "")),
+        mock.patch.object(_host, "run", modprobe),
     ):
         assert _system.find_unloadable_modules(["is-loaded", "built_in", "no_such"]) == expected
 

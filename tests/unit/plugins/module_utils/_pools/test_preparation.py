@@ -28,6 +28,7 @@ def prepare(monkeypatch):
         refuses=True,
         allows_selinux=False,
         label="u:r:bin_t:s0",
+        fapolicyd=(),
     ):
         commands = []
         monkeypatch.setattr(_observe, "read_records", lambda: {"kubelet": {}} if runs else {})
@@ -37,6 +38,7 @@ def prepare(monkeypatch):
         monkeypatch.setattr(
             _system, "find_unloadable_modules", lambda names: {name: "absent" for name in names if name in absent}
         )
+        monkeypatch.setattr(_system, "read_fapolicyd_rules", lambda: fapolicyd)
         monkeypatch.setattr(_host, "run", lambda command: commands.append(" ".join(command)))
         monkeypatch.setattr(_abilities, "observe", lambda name: "it cannot load xt_nat" if name in absent else "")
         monkeypatch.setattr(_system, "inspect_directory", lambda _path, **_options: {"label": label})
@@ -67,6 +69,7 @@ UNFIT = [
         {"files": ENFORCING, "allows_selinux": True, "label": "u:r:usr_t:s0"},
         "/opt/quorate does not have the type bin_t",
     ),
+    ({"fapolicyd": ["deny perm=execute all : all"]}, "Its fapolicyd has no rule"),
     ({"absent": ["flannel_iptables"]}, "cannot run flannel with iptables"),
     ({"absent": ["br_netfilter"]}, "cannot load the kernel module br_netfilter"),
 ]

@@ -221,6 +221,29 @@ def test_nm_cloud_setup_is_reported_while_it_is_enabled_and_not_masked(tmp_path)
     assert check() == []
 
 
+@pytest.mark.parametrize(("observed", "severity"), [(None, ERROR), (RUNNING, WARNING)])
+@pytest.mark.parametrize("kinds", [KINDS, ["etcd"]])
+def test_fapolicyd_refuses_a_new_host_and_warns_of_a_running_one(observed, severity, kinds):
+    [found] = findings({"fapolicyd_rules": ["deny perm=execute all : all"]}, observed=observed, kinds=kinds)
+    assert found.severity == severity
+    assert "fapolicyd has no rule that lets the programs in /opt/quorate run" in found.text
+
+
+@pytest.mark.parametrize(
+    ("text", "kinds", "expected"),
+    [
+        ("net.ipv4.ip_forward = 0\n", KINDS, [WARNING]),
+        ("net.ipv4.ip_forward=1\n net/ipv4/ip_forward=0\n", KINDS, [WARNING]),
+        ("net.ipv4.ip_forward = 0\n", ["etcd"], []),
+        ("net.ipv4.ip_forward = 0\nnet.ipv4.ip_forward = 1\n", KINDS, []),
+        ("#net.ipv4.ip_forward = 0\nnet.ipv4.ip_forward_use_pmtu = 0\n", KINDS, []),
+    ],
+)
+def test_node_is_warned_if_sysctl_would_turn_forwarding_off(text, kinds, expected):
+    system = {"sysctl_conf_stops_forwarding": _system.stops_forwarding(text)}
+    assert [one.severity for one in findings(system, kinds=kinds)] == expected
+
+
 def test_missing_address_is_not_replaced_by_the_default():
     moved = observations.built_as("m1", "10.0.0.1")
     assert [one.severity for one in findings({}, lacks_address=True)] == [ERROR]
