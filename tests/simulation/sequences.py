@@ -198,7 +198,8 @@ class _Writer:
 
     def maintain(self) -> None:
         host = self._one(*self._masters, "w1")
-        self._maybe_killed(self._who(), f"maintenance maintenance_take_out={host}", host)
+        # The first master runs the drain, so the changes are its own.
+        self._maybe_killed(self._who(), f"maintenance maintenance_take_out={host}", "m1")
         fault = self._one("stop", "", "stop")
         self._say(f"{host}: {fault}" if fault else "")
         who = self._who()
