@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import re
+import shlex
 import subprocess
 import sys
 import tarfile
+from collections.abc import Sequence
 from pathlib import Path
 
 from lab import paths
+from tests.manual.pages import Block
 
 from .environments import ansible_environment, install_collection
 from .lab_command import ROOT
@@ -72,3 +75,10 @@ def run_command(command: str) -> str:
     result = subprocess.run([*ssh_command(ADDRESS), command], capture_output=True, text=True, check=False, timeout=600)
     assert result.returncode == 0, f"{command}: {result.stdout}{result.stderr}"
     return result.stdout
+
+
+def type_blocks(blocks: Sequence[Block]) -> str:
+    """Type blocks of the manual beside the inventory, and return their output. root needs no password for `sudo`."""
+    commands = "".join(block.text for block in blocks)
+    prepare = f"cd {Path(INVENTORY).parent} && export PATH={VIRTUAL_ENVIRONMENT}/bin:$PATH"
+    return run_command(f"{prepare} && yes '' | bash -e -c {shlex.quote(commands)}")

@@ -12,6 +12,7 @@ import yaml
 
 from lab import paths
 from lab.engine import podman
+from tests.manual.reader import read_playbook
 
 from .api import Api, TokenApi, connect
 from .etcd import OPERATOR, member_list
@@ -21,8 +22,6 @@ from .playbook import assert_ok, assert_unchanged, run_playbook
 from .ssh import ssh_command
 from .wait import wait_until, wait_until_empty
 from .workload import NAMESPACE, SERVICE_PORTS, Workload
-
-FROM_MEMBERS = ("--extra-vars=restore_from=members", "--extra-vars=restore_confirmed=kubernetes")
 
 # With arp_notify, setting the MAC address tells the neighbours who has the address now.
 SET_ADDRESS = (
@@ -121,7 +120,7 @@ class MovingCluster:
 
     def assert_is_back(self) -> None:
         """Assert that the cluster has its last write, works at the current addresses, and matches the inventory."""
-        assert_ok(run_playbook("status", "--extra-vars=status_wait=180", inventory=self._inventory))
+        assert_ok(run_playbook(*read_playbook("start-cluster"), inventory=self._inventory))
         assert self.api.request(f"{CONFIG_MAPS}/{self._last_write}").status == 200
         assert TokenApi(self._inventory / "admin.kubeconfig", self._token).request("/api").status == 200
         wait_until_empty("the current addresses everywhere", self._check_addresses, within=60, every=2)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shlex
@@ -60,12 +61,14 @@ class Reader:
         real: what stands in the lab for each address, name or path of the pages. Output is translated back.
         environment: more variables for the shell.
         problems: blocks that differ from the real output. They fail a test at its end, so that the task is finished for the next test.
+        answer: what the reader types at a prompt.
     """
 
     directory: Path
     real: Mapping[str, str]
     environment: dict[str, str]
     problems: list[str] = field(default_factory=list)
+    answer: str | None = None
 
     @property
     def log(self) -> Path:
@@ -78,6 +81,15 @@ class Reader:
     def with_inventory(self, inventory: Path) -> Reader:
         """The same reader, who types this path in place of `inventory`."""
         return self.replacing({"inventory/": f"{inventory}/"})
+
+    def with_variables(self, **variables: Any) -> Reader:
+        """The same reader, whose playbooks get these variables. Use it for an inventory that the test must not edit."""
+        option = shlex.quote(f"--extra-vars={json.dumps(variables)}")
+        return self.replacing({"ansible-playbook ": f"ansible-playbook {option} "})
+
+    def answering(self, answer: str) -> Reader:
+        """The same reader, who types this when a command asks for a password."""
+        return replace(self, answer=answer)
 
     def text(self, block: pages.Block) -> str:
         return replace_all(block.text, self.real)
@@ -98,7 +110,9 @@ class Reader:
             ["bash", "-e", "-o", "pipefail", "-c", commands],
             cwd=self.directory,
             env={**environment(), **self.environment},
-            stdin=subprocess.DEVNULL,
+            input="" if self.answer is None else f"{self.answer}\n",
+            # Without a terminal, a prompt for a password reads the standard input.
+            start_new_session=self.answer is not None,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             text=True,

@@ -27,6 +27,7 @@ from tests.cluster.power import PowerSupply
 from tests.cluster.ssh import pipe_file
 from tests.cluster.wait import wait_until_empty
 from tests.cluster.workload import IMAGE_COMMANDS, NAMESPACE, PODS, Workload, is_ready
+from tests.manual.reader import Reader
 
 WORKERS = ("w1", "w2")
 MACHINES = ("web-1", "web-2")
@@ -179,6 +180,11 @@ def test_minor_upgrade(measure: Measure, inventory: Path, api: Api) -> None:
     assert versions == {f"v{NEWEST['kubernetes']}"}
     assert (client.down, client.failures) == (set(), [])
     assert read_section(run, WERE_DOWN) == read_section(run, ARE_DOWN) == set(), run.last_lines
+
+
+def test_preview_of_a_reboot_names_the_single_replica(reader: Reader) -> None:
+    run = reader.with_variables(workers_drain_surge=False).follow("drain-preview")
+    assert read_section(run, WOULD_BE_DOWN) == {"one"}, run.last_lines
 
 
 def test_reboot_of_all_hosts(measure: Measure, inventory: Path, addresses: Mapping[str, str]) -> None:

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.cluster.move import FROM_MEMBERS
 from tests.cluster.playbook import assert_ok, run_playbook
+from tests.manual.reader import read_playbook
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("healthy_cluster")]
 
@@ -18,12 +18,12 @@ def test_running_hosts_get_new_and_swapped_addresses(moving_cluster, addresses, 
     moving_cluster.change_addresses({**swapped, "e3": "192.168.77.133", "m1": "192.168.77.111"})
     moving_cluster.update_inventory()
     moving_cluster.assert_restore_is_named()
-    assert_ok(run_playbook("restore", *FROM_MEMBERS, inventory=inventory))
+    assert_ok(run_playbook(*read_playbook("move-confirm"), inventory=inventory))
     moving_cluster.assert_is_back()
 
 
 def test_hosts_boot_with_their_former_addresses(moving_cluster, addresses, inventory):
     moving_cluster.shut_down_and_start(addresses)
     moving_cluster.revert_inventory()
-    assert_ok(run_playbook("restore", *FROM_MEMBERS, inventory=inventory))
+    assert_ok(run_playbook(*read_playbook("move-confirm"), inventory=inventory))
     moving_cluster.assert_is_back()

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import shutil
-import subprocess
-import tarfile
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
@@ -19,6 +17,7 @@ from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.objects import CONFIG_MAPS, assert_watch_expired, create_config_map
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.manual.reader import Reader
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -54,28 +53,18 @@ def old_cluster_id(etcdctl: Callable[..., str]) -> int:
     return cluster_id(etcdctl, "e1")
 
 
-def test_backup_contains_encrypted_ca_keys(snapshot: Path, inventory: Path, tmp_path: Path) -> None:
+def test_backup_contains_encrypted_ca_keys(snapshot: Path, inventory: Path, reader: Reader) -> None:
     keys = sorted((inventory / "pki").rglob("*.key"))
     assert len(keys) > 2
     assert [path for path in keys if not path.read_text(encoding="ascii").startswith("-----BEGIN ENCRYPTED")] == []
     archive = max(snapshot.parent.glob("*.pki.vault"))
-    (tmp_path / "passphrase").write_text("only a test of passphrases", encoding="ascii")
-    opened = tmp_path / "pki.tar.gz"
-    subprocess.run(
-        [
-            "ansible-vault",
-            "decrypt",
-            "--vault-password-file",
-            str(tmp_path / "passphrase"),
-            "--output",
-            str(opened),
-            str(archive),
-        ],
-        check=True,
-        capture_output=True,
-    )
-    with tarfile.open(opened) as content:
-        assert [path.name for path in keys if not any(name.endswith(path.name) for name in content.getnames())] == []
+    unpacked = reader.directory / "inventory"
+    unpacked.mkdir()
+    reader = reader.replacing({"inventory/snapshots/20261121T120000Z.pki.vault": str(archive)})
+    reader.answering("only a test of passphrases").follow("unpack-keys")
+    copies = {path: unpacked / path.relative_to(inventory) for path in keys}
+    assert [path for path, copy in copies.items() if copy.read_bytes() != path.read_bytes()] == []
+    assert {copy.stat().st_mode & 0o077 for copy in copies.values()} == {0}
 
 
 def test_restore_requires_confirmation_and_reports_the_data_loss(

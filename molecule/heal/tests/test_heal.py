@@ -37,6 +37,7 @@ from tests.cluster.playbook import (
     run_playbook,
 )
 from tests.cluster.wait import wait_until
+from tests.manual.reader import Reader, blocks
 
 WATCHER_MODE = "--extra-vars=heal_mode=patient"
 ANSIBLE_RULEBOOK = ROOT / "tests/gate/eda.sh"
@@ -149,7 +150,9 @@ def test_site_accepts_the_replacement_without_changes(inventory: Path, etcdctl: 
     assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
 
 
-def test_replaced_host_does_not_rejoin(inventory: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]) -> None:
+def test_replaced_host_does_not_rejoin(
+    reader: Reader, inventory: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]
+) -> None:
     run_lab_command("start", "e2")
     run = assert_ok(run_playbook("site", inventory=inventory))
     assert_unchanged(run)
@@ -159,7 +162,7 @@ def test_replaced_host_does_not_rejoin(inventory: Path, hosts: Mapping[str, Host
         in assert_ok(run_playbook("heal", WATCHER_MODE, inventory=inventory)).flat_output
     )
     # The output of the run recommends this reset.
-    assert_ok(run_playbook("reset", "--limit=e2", "--extra-vars=reset_confirmed=true", inventory=inventory))
+    reader.replacing({"m1": "e2"}).follow("reset-replaced")
     assert not hosts["e2"].file("/etc/systemd/system/etcd.service").exists
     assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
 
@@ -243,7 +246,8 @@ def test_timer_replaces_a_failed_member_by_a_spare(
 ) -> None:
     control_node.create(tmp_path, inventory=inventory_with("e1", "e3", "e4", spare="e2"), programs=["etcd"])
     playbook = f"{control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook --inventory={control_node.INVENTORY} quorate.kubernetes."
-    control_node.run_command(f"{playbook}watch_etcd --become --extra-vars=heal_every=2")
+    control_node.run_command(f"echo 'heal_every: 2' >{control_node.INVENTORY}/group_vars/all/watcher.yml")
+    control_node.type_blocks(blocks("install-watcher"))
     wait_until(
         "the first check of the watcher", lambda: "nothing: All voters (e1, e3, e4) answer" in watcher_log(), within=60
     )

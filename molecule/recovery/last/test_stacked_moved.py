@@ -3,8 +3,8 @@
 import pytest
 
 from tests.cluster import virtual_address
-from tests.cluster.move import FROM_MEMBERS
 from tests.cluster.playbook import assert_ok, kill_playbook_at, run_playbook
+from tests.manual.reader import read_playbook
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -12,13 +12,16 @@ NEW_VIRTUAL_ADDRESS = "192.168.77.110"
 TAKE_OVER = "--extra-vars=cluster_remote_take_over=true"
 
 
-def test_hosts_boot_with_new_addresses(moving_cluster, addresses, inventory):
+def test_hosts_boot_with_new_addresses(reader, moving_cluster, addresses, inventory):
     moving_cluster.shut_down_and_start({name: address.replace(".77.", ".77.1") for name, address in addresses.items()})
     moving_cluster.update_inventory(cluster_api_virtual_address=NEW_VIRTUAL_ADDRESS)
     moving_cluster.assert_restore_is_named()
     # Only with this option do the runs get past the backup storage, and observe the hosts.
     moving_cluster.assert_restore_is_named(TAKE_OVER)
-    assert_ok(run_playbook("restore", *FROM_MEMBERS, TAKE_OVER, inventory=inventory))
+    taking_over = reader.with_variables(cluster_remote_take_over=True)
+    preview = taking_over.follow("move-preview", fails=True)
+    assert "restore_confirmed=kubernetes" in preview.flat_output, preview.last_lines
+    taking_over.follow("move-confirm")
     assert moving_cluster.api.host == NEW_VIRTUAL_ADDRESS
     assert virtual_address.Holders().now() == ()
     moving_cluster.assert_is_back()
@@ -34,10 +37,8 @@ def test_former_inventory_is_refused(moving_cluster, inventory):
 
 def test_move_of_running_hosts_is_killed_and_repeated(moving_cluster, addresses, inventory):
     moving_cluster.change_addresses(addresses)
-    options = (*FROM_MEMBERS, TAKE_OVER)
-    kill_playbook_at(
-        "restore", *options, inventory=inventory, task="Restore the data from the snapshot", line="changed"
-    )
-    assert_ok(run_playbook("restore", *options, inventory=inventory))
+    command = (*read_playbook("move-confirm"), TAKE_OVER)
+    kill_playbook_at(*command, inventory=inventory, task="Restore the data from the snapshot", line="changed")
+    assert_ok(run_playbook(*command, inventory=inventory))
     assert moving_cluster.api.host == virtual_address.ADDRESS
     moving_cluster.assert_is_back()

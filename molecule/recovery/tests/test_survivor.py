@@ -15,11 +15,9 @@ from tests.cluster.playbook import assert_ok, kill_playbook_at, run_playbook
 from tests.cluster.probe import Probe
 from tests.cluster.virtual_address import MASTERS, Holders
 from tests.cluster.wait import wait_until
+from tests.manual.reader import read_playbook
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
-
-FROM_MEMBERS = ("-e", "restore_from=members")
-CONFIRMED = ("-e", "restore_confirmed=kubernetes")
 
 
 @pytest.fixture(scope="module")
@@ -45,13 +43,13 @@ def reduced(inventory, survivor, tmp_path_factory):
     return inventory_with_groups(inventory, tmp_path_factory.mktemp("reduced") / "inventory", groups)
 
 
-def test_status_names_the_recovery_after_the_power_cut(inventory, lost, probe, history):
+def test_status_names_the_recovery_after_the_power_cut(reader, inventory, lost, probe, history):
     assert_ok(run_playbook("backup", inventory=inventory))
     history.start()
     with probe:
         wait_until("writes after the backup", lambda: len(probe.result.acknowledged_writes) >= 200, within=120)
         run_parallel(lambda name: run_lab_command("kill", name), lost)
-    assert run_playbook("status", inventory=inventory).code != 0
+    reader.follow("recover-status", fails=True)
     findings = json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))["findings"]
     commands = [finding["command"] for finding in findings if ".restore" in finding["command"]]
     assert [command.split()[-1] for command in commands] == ["restore_from=members"], findings
@@ -62,12 +60,13 @@ def test_restore_of_the_backup_says_that_newer_data_exists(reduced, survivor):
     assert (run.code, f"Newer data than this snapshot is on {survivor}" in run.flat_output) == (2, True), run.last_lines
 
 
-def test_preview_compares_and_changes_nothing(reduced, hosts, survivor):
+def test_preview_compares_and_changes_nothing(reader, reduced, hosts, survivor):
     snapshots = sorted(reduced.glob("snapshots/*.db"))
     before = start_times(hosts[survivor])["etcd"]
-    run = run_playbook("restore", *FROM_MEMBERS, inventory=reduced)
+    run = reader.with_inventory(reduced).follow("survivors-preview", fails=True)
     assert run.code == 2
-    for words in (f"{survivor}: revision", f"{snapshots[-1].name}: revision", "can lag", " ".join(CONFIRMED)):
+    confirmation = "-e restore_confirmed=kubernetes"
+    for words in (f"{survivor}: revision", f"{snapshots[-1].name}: revision", "can lag", confirmation):
         assert words in run.flat_output, run.last_lines
     assert start_times(hosts[survivor])["etcd"] == before
     assert run_command(hosts[survivor], "ls -A /var/lib/etcd").split() == ["member"]
@@ -80,11 +79,13 @@ def test_backup_saves_the_data_of_the_survivor(inventory, probe):
     assert probe.result.acknowledged_writes[100].encode() in max(inventory.glob("snapshots/*.db")).read_bytes()
 
 
-def test_killed_recovery_is_repeated_and_loses_no_write(reduced, survivor, probe, hosts, etcdctl, report, history):
-    command = ("restore", *FROM_MEMBERS, *CONFIRMED)
+def test_killed_recovery_is_repeated_and_loses_no_write(
+    reader, reduced, survivor, probe, hosts, etcdctl, report, history
+):
+    command = read_playbook("survivors-confirm")
     kill_playbook_at(*command, inventory=reduced, task="Restore the data from the snapshot", line="changed")
     with history.expect_restore():
-        assert_ok(run_playbook(*command, inventory=reduced))
+        reader.with_inventory(reduced).follow("survivors-confirm")
     probe.find_lost_writes()
     report(f"{len(probe.result.lost)} of {len(probe.result.acknowledged_writes)} acknowledged writes were lost")
     assert probe.result.lost == []
@@ -128,10 +129,9 @@ def test_lost_masters_that_have_started_unseen_are_fenced_later(hosts, addresses
     assert all(hosts[name].file(fence).exists for name in lost)
 
 
-def test_lost_masters_join_after_a_reset(inventory, lost, probe):
+def test_lost_masters_join_after_a_reset(reader, inventory, lost, probe):
     refused = run_playbook("site", inventory=inventory)
     assert (refused.code, "data of different clusters" in refused.flat_output) == (2, True), refused.last_lines
-    assert_ok(run_playbook("reset", f"--limit={','.join(lost)}", "-e", "reset_confirmed=true", inventory=inventory))
-    assert_ok(run_playbook("site", inventory=inventory))
+    reader.replacing({"m1,m2": ",".join(lost)}).follow("lost-hosts-return")
     probe.find_lost_writes()
     assert probe.result.lost == []

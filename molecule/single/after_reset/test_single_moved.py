@@ -5,8 +5,8 @@ This comes after the tests of the reset, which would find the data that a restor
 
 import pytest
 
-from tests.cluster.move import FROM_MEMBERS
 from tests.cluster.playbook import assert_ok, kill_playbook_at, run_playbook
+from tests.manual.reader import read_playbook
 
 pytestmark = pytest.mark.long
 
@@ -34,5 +34,5 @@ def test_site_moves_the_only_member_and_continues_after_a_kill(moving_cluster, i
 def test_restore_moves_it_too(moving_cluster, addresses, inventory):
     moving_cluster.change_addresses(addresses)
     moving_cluster.revert_inventory()
-    assert_ok(run_playbook("restore", *FROM_MEMBERS, inventory=inventory))
+    assert_ok(run_playbook(*read_playbook("move-confirm"), inventory=inventory))
     moving_cluster.assert_is_back()

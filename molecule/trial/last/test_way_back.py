@@ -1,8 +1,16 @@
 """The commands of docs/upgrade-undo.md, with a snapshot from the trial. This file needs the directory complete."""
 
+import pytest
+
 from tests.cluster.objects import CONFIG_MAPS, create_config_map
-from tests.cluster.playbook import assert_ok, assert_unchanged
+from tests.cluster.playbook import assert_ok, assert_unchanged, smoke_test_results
 from tests.cluster.trial import BEFORE, OLD, UPGRADED
+
+
+@pytest.fixture
+def going_back(reader, trial_snapshot):
+    """A reader who has set the old version, and has chosen the snapshot."""
+    return reader.with_variables(cluster_version=OLD).replacing({"snapshots/20261121T120000Z.db": str(trial_snapshot)})
 
 
 def test_clients_write_after_the_upgrade(cluster, api):
@@ -11,8 +19,8 @@ def test_clients_write_after_the_upgrade(cluster, api):
     cluster.notebook.write("after")
 
 
-def test_preview_accepts_the_snapshot(cluster, trial_snapshot):
-    run = cluster.play("restore", cluster_version=OLD, restore_snapshot=str(trial_snapshot))
+def test_preview_accepts_the_snapshot(going_back):
+    run = going_back.follow("undo-preview", fails=True)
     assert "restore_confirmed=kubernetes" in run.flat_output, run.last_lines
     assert "NEWER KUBERNETES" not in run.flat_output
 
@@ -22,13 +30,8 @@ def test_preview_warns_of_the_snapshot_of_the_repeated_upgrade(cluster):
     assert "NEWER KUBERNETES" in run.flat_output, run.last_lines
 
 
-def test_reset_and_restore_bring_the_old_version_back(cluster, trial_snapshot):
-    assert_ok(cluster.play("reset", cluster_version=OLD, reset_confirmed=True, reset_abandon_volumes=True))
-    assert_ok(
-        cluster.play(
-            "restore", cluster_version=OLD, restore_snapshot=str(trial_snapshot), restore_confirmed="kubernetes"
-        )
-    )
+def test_reset_and_restore_bring_the_old_version_back(cluster, going_back):
+    going_back.follow("undo")
     assert cluster.read_versions() == BEFORE
 
 
@@ -37,6 +40,7 @@ def test_objects_go_back_but_the_volume_does_not(cluster, api):
     assert set(cluster.notebook.read()) == {"before", "after"}
 
 
-def test_cluster_is_healthy_and_keeps_its_versions(cluster):
-    assert_ok(cluster.play("status", status_wait=300))
+def test_cluster_is_healthy_and_keeps_its_versions(cluster, reader):
     assert_unchanged(assert_ok(cluster.play("site")))
+    assert set(smoke_test_results(reader.follow("after-restore"))) == {"passed"}
+    assert cluster.read_versions() == BEFORE

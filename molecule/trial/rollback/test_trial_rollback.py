@@ -7,6 +7,7 @@ import pytest
 from tests.cluster.playbook import assert_ok, kill_playbook_when
 from tests.cluster.secrets import TEST_SECRET
 from tests.cluster.trial import BEFORE, IN_TRIAL, MASTERS, NEW, OLD
+from tests.manual.reader import read_playbook
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -38,16 +39,16 @@ def create_objects(api):
     return created
 
 
-def test_killed_rollback_is_repeated_and_loses_nothing(cluster, api, inventory, history):
+def test_killed_rollback_is_repeated_and_loses_nothing(cluster, reader, api, inventory, history):
     def list_servers():
         return {cluster.ask_version(name)["gitVersion"].removeprefix("v") for name in MASTERS}
 
     assert cluster.read_versions() == IN_TRIAL
     created = create_objects(api)
     with cluster.assert_only_control_plane_restarts(), history:
-        option = "--extra-vars=upgrade_trial=rollback"
-        kill_playbook_when("upgrade", option, inventory=inventory, condition=lambda: list_servers() == {OLD, NEW})
-        assert_ok(cluster.play("upgrade", option))
+        command = read_playbook("trial-rollback")
+        kill_playbook_when(*command, inventory=inventory, condition=lambda: list_servers() == {OLD, NEW})
+        reader.follow("trial-rollback")
     assert cluster.read_versions() == BEFORE
     assert {(path, field): api.get(path)[field] for path, field in created} == created
 

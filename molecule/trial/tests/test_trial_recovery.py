@@ -8,13 +8,13 @@ from tests.cluster.playbook import assert_ok
 from tests.cluster.trial import IN_TRIAL, MASTERS
 
 
-def test_backup_is_restored(cluster, api):
+def test_backup_is_restored(cluster, reader, api):
     kept, lost = uuid.uuid4().hex, uuid.uuid4().hex
     container = cluster.notebook.identify_container()
     create_config_map(api, kept)
     assert_ok(cluster.play("backup"))
     create_config_map(api, lost)
-    assert_ok(cluster.play("restore", restore_snapshot="latest", restore_confirmed="kubernetes"))
+    reader.follow("restore-confirm")
     assert [api.request(f"{CONFIG_MAPS}/{name}").status for name in (kept, lost)] == [200, 404]
     assert cluster.read_versions() == IN_TRIAL
     assert cluster.notebook.identify_container() == container

@@ -24,7 +24,13 @@ PLAY RECAP ***
     ("kind", "call"), [("run", r"follow\(|blocks\(|read_playbook\(|to_run\(.*, "), ("output", r"sees\(")]
 )
 def test_markers_are_those_that_tests_use(kind, call):
-    patterns = ("molecule/*/*/*.py", "tests/integration/**/*.py", "tests/catalog/*.py", "tests/vault.py")
+    patterns = (
+        "molecule/*/*/*.py",
+        "tests/integration/**/*.py",
+        "tests/catalog/*.py",
+        "tests/cluster/*.py",
+        "tests/vault.py",
+    )
     sources = [path for pattern in patterns for path in pages.ROOT.glob(pattern)]
     used = {
         name for path in sources for name in re.findall(rf'\b(?:{call})"([\w-]+)"', path.read_text(encoding="utf-8"))
