@@ -173,6 +173,10 @@ arm64:
 kernel:
   tier: release
 
+hardened:
+  tier: release
+  binaries: [previous_kubernetes]
+
 policies:
   tier: release
 

@@ -1,0 +1,79 @@
+"""A hardened worker runs pods and stays hardened, through an upgrade, a second hardening, a reboot and a reset."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from lab import versions
+from tests.cluster import openscap
+from tests.cluster.hosts import CLUSTER_FOLDERS, run_command
+from tests.cluster.playbook import assert_ok, run_playbook, smoke_test_results
+from tests.manual.reader import blocks
+
+FORWARDING_RULE = "sysctl_net_ipv4_ip_forward"
+
+
+def assert_smoke_test_passes(inventory):
+    run = assert_ok(run_playbook("smoke_test", inventory=inventory))
+    assert set(smoke_test_results(run)) == {"passed"}, run.last_lines
+
+
+def read_findings(inventory, directory):
+    run_playbook("status", f"--extra-vars=status_directory={directory}", inventory=inventory)
+    return json.loads((directory / "status.json").read_text())["findings"]
+
+
+def test_upgrade(inventory, api):
+    def read_version():
+        return api.get("/api/v1/nodes/w1")["status"]["nodeInfo"]["kubeletVersion"]
+
+    assert read_version() == f"v{versions.PREVIOUS['kubernetes']}"
+    assert_ok(run_playbook("upgrade", inventory=inventory))
+    assert read_version() == f"v{versions.DEFAULT['kubernetes']}"
+
+
+def test_smoke_test_passes(inventory):
+    assert_smoke_test_passes(inventory)
+
+
+@pytest.mark.usefixtures("workload")
+def test_page_explains_each_rule_that_fails_on_a_node(hosts, fresh_state_file):
+    """With a pod, because its files count too."""
+    before = json.loads(fresh_state_file.read_text())
+    assert openscap.list_new_failures(before, openscap.scan(hosts["w1"])) == openscap.list_explained_rules()
+
+
+def test_status_names_a_second_hardening_and_site_repairs_it(inventory, hosts, tmp_path):
+    openscap.remediate(hosts["w1"], [FORWARDING_RULE])
+    assert hosts["w1"].sysctl("net.ipv4.ip_forward") == 0
+
+    findings = "\n".join(finding["what"] for finding in read_findings(inventory, tmp_path))
+    assert "net.ipv4.ip_forward is 0 instead of 1" in findings
+    assert "Its /etc/sysctl.conf has net.ipv4.ip_forward = 0" in findings
+
+    assert_ok(run_playbook("site", inventory=inventory))
+    assert hosts["w1"].sysctl("net.ipv4.ip_forward") == 1
+
+
+def test_pods_work_after_a_reboot(inventory, hosts):
+    """/etc/sysctl.conf still turns forwarding off."""
+    boot = run_command(hosts["w1"], "cat /proc/sys/kernel/random/boot_id")
+    run_command(hosts["w1"], "touch /run/reboot-required")
+    assert_ok(run_playbook("reboot", inventory=inventory))
+    assert run_command(hosts["w1"], "cat /proc/sys/kernel/random/boot_id") != boot
+    assert hosts["w1"].service("fapolicyd").is_running
+    assert_smoke_test_passes(inventory)
+
+
+def test_sysctl_keeps_forwarding_on_after_the_step_of_the_page(hosts):
+    [block] = blocks("keep-forwarding")
+    run_command(hosts["w1"], "bash -ec %s", block.text)
+    run_command(hosts["w1"], "sysctl --system")
+    assert hosts["w1"].sysctl("net.ipv4.ip_forward") == 1
+
+
+def test_reset_removes_the_node(inventory, hosts):
+    assert_ok(run_playbook("reset", "--limit=w1", "--extra-vars=reset_confirmed=true", inventory=inventory))
+    assert [folder for folder in CLUSTER_FOLDERS if hosts["w1"].file(folder).exists] == []
