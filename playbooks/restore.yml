@@ -3,7 +3,7 @@
 # ansible-playbook -i INVENTORY quorate.kubernetes.restore -e restore_from=members
 # It reports what would be lost, and asks for confirmation. etcd is restored on the members that the inventory names, which may be new hosts.
 # If etcd still has its quorum, repair the cluster with remove and site instead. That loses nothing.
-# Usual variables: restore_from, restore_snapshot, restore_confirmed, restore_sha256, restore_older_keys, restore_lost_keys, restore_skip_damaged, restore_copy_of
+# Usual variables: restore_from, restore_snapshot, restore_confirmed, restore_older_keys, restore_lost_keys, restore_skip_damaged, restore_copy_of
 # Manual: docs/recover.md
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml

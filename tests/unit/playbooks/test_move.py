@@ -8,9 +8,10 @@ import pytest
 
 from tests.bench.played.cluster import Cluster
 from tests.bench.played.etcd import EVENTS, OBJECTS
-from tests.cluster.move import FROM_MEMBERS
 
 pytestmark = pytest.mark.long
+
+FROM_MEMBERS = ("--extra-vars=restore_from=members", "--extra-vars=restore_confirmed=kubernetes")
 
 
 def list_hosts_with_ended_pods(calls: list[tuple[str, str, dict]]) -> list[str]:

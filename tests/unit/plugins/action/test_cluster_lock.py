@@ -18,8 +18,8 @@ HOSTS = ["m1", "w1", "w2"]
 @pytest.mark.parametrize(
     ("remaining", "endings"),
     [
-        pytest.param(HOSTS, [{"absent": []}], id="all hosts have finished"),
-        pytest.param(["m1", "w1"], [{"absent": ["w2"]}], id="one was unreachable"),
+        pytest.param(HOSTS, [{"absent": [], "has_window_ended": False}], id="all hosts have finished"),
+        pytest.param(["m1", "w1"], [{"absent": ["w2"], "has_window_ended": False}], id="one was unreachable"),
         pytest.param([], [], id="one was unreachable, and the others were refused"),
     ],
 )

@@ -8,6 +8,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _addresses,
     _expulsion,
+    _maintenance,
     _record,
     _replacement,
     _tokens,
@@ -27,6 +28,7 @@ RECORDS = {
     _revision.PINS: f"{DIGEST}  runc/1.3.4/amd64/runc\n",
     _addresses.FILE: "w1 has the address 192.0.2.1\n",
     _expulsion.FILE: "w1 expelled at 2026-11-21T12:00:00Z, its certificates end by 2099-11-21T12:00:00Z\n",
+    _maintenance.FILE: "m2 is out since 2026-11-21T12:00:00Z\n",
     _replacement.FILE: "m2 replaced by s1 at 2026-11-21T12:00:00Z\n",
     _tokens.FILE: "web needs token_version 2\n",
     _versions.FILE: "runc 1.3.4\n",

@@ -104,6 +104,8 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
         ["soon", "", "3", "-3s", "3 s", "3s\n", "3d", None],
     ),
     "cluster_size": ([0, 2000], [-1]),
+    "cluster_window_end": (["", "04:00", "2027-03-01T04:00+01:00"], ["25:00", "tomorrow", "240"]),
+    "cluster_window_timezone": (["", "UTC", "Europe/Berlin"], ["Europe/Atlantis", "../etc/passwd"]),
     "node_answer_timeout": ([1, 300], [0, -1]),
     "node_package_lock_timeout": ([1, 300], [0, -1]),
     "node_clock_skew": ([0.1, 5.0], [0.0, -1.0, float("nan"), float("inf")]),

@@ -69,7 +69,8 @@ def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: boo
         pytest.param(
             {"node_unit_templates": {"etcd": "/srv/mine.j2"}},
             [
-                'node_unit_templates names "etcd", but has an effect on kube-network-policies, kube-network-policies.wait.sh, node-exporter only'
+                'node_unit_templates names "etcd", but has an effect on kube-network-policies, kube-network-policies.wait.sh, '
+                "pod-isolation, pod-isolation.rules.nft, pod-isolation.tables.sh, node-exporter only"
             ],
             id="unit that has its own template variable",
         ),

@@ -197,7 +197,7 @@ def test_what_was_taken_from_a_host() -> None:
         {"ansible_facts": {"host_observation": observed}},
         login="w1",
         plugin="flannel",
-        wanted={"address": "192.0.2.1", "kinds": ["node"]},
+        wanted={"address": "192.0.2.1", "kinds": ["node"], "expects": {"programs_directory": "/opt"}},
         binary_directories=["/opt"],
     )
     assert (host.drift, host.subnet, host.silent) == (
