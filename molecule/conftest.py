@@ -21,6 +21,7 @@ from tests.cluster.api import Api, connect
 from tests.cluster.etcd import EVENTS_CLIENT, OPERATOR, all_voters, member_roles, operator_context
 from tests.cluster.history_probe import HistoryProbe
 from tests.cluster.hosts import run_command
+from tests.cluster.inventory import link_inventory
 from tests.cluster.move import MovingCluster
 from tests.cluster.playbook import inventory_source
 from tests.cluster.progress import PROGRESS
@@ -235,6 +236,16 @@ def reader(inventory: Path, find_program: Callable[[str, str], Path], tmp_path: 
     directory = tmp_path / "reader"
     directory.mkdir()
     return Reader(directory, {}, shell).with_inventory(inventory)
+
+
+@pytest.fixture
+def editing_reader(reader: Reader, inventory: Path) -> Reader:
+    """A reader with a copy of the inventory in the layout of the manual, who may write files and variables into it."""
+    link_inventory(inventory, reader.directory / "inventory", exclude=["group_vars"])
+    editor = Reader(reader.directory, {}, reader.environment)
+    for path in sorted(inventory.glob("group_vars/all/*.yml")):
+        editor.set(**yaml.safe_load(path.read_text(encoding="utf-8")))
+    return editor
 
 
 @pytest.fixture(scope="session")

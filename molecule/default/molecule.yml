@@ -1,5 +1,5 @@
 ---
-# A cluster with stacked etcd: bootstrap, a run without changes, ordinary troubles, failures of hosts, and a power cut.
+# A cluster with stacked etcd: bootstrap, a run without changes, everyday tasks of the manual, ordinary troubles, failures of hosts, and a power cut.
 # All playbooks run as they do for users: from the built package, installed outside the checkout, with the defaults of Ansible.
 scenario:
   name: default
@@ -10,12 +10,14 @@ scenario:
     - converge
     - idempotence
     - verify
+    - verify pages
     - verify troubles
     - verify failures
     - verify outage
     - verify last
     - verify ../shared/installed
     - verify ../shared/secrets
+    - verify after_search
     - destroy
 dependency:
   name: shell

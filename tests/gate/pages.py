@@ -12,6 +12,7 @@
 - docs/reference/cis.md: the table of CIS checks, from tests/cluster/cis.py.
 - the default versions in inventories, scenarios and pages: see default_versions.py.
 - docs/settings.md: the table of settings that cannot change.
+- docs/tested.md: the table of commands that no test runs.
 - CHANGELOG.md: the whole page.
 - a forward page for each old address that a released message names.
 """
@@ -30,7 +31,16 @@ import yaml
 from plugins.module_utils import _component_table, _reservations
 from plugins.plugin_utils._inventory import _size_table
 from tests.cluster import cis
-from tests.gate import changelog, default_versions, fixed_settings, moved, released_names, role_steps, variable_page
+from tests.gate import (
+    changelog,
+    default_versions,
+    fixed_settings,
+    moved,
+    released_names,
+    role_steps,
+    unrun_blocks,
+    variable_page,
+)
 
 HEADING = "## Variables"
 TABLE = "| variable | type | default | meaning |"
@@ -366,6 +376,10 @@ def with_reservations(text: str) -> str:
     return with_table(text, "| Host | Node | Master | etcd member |", (f"| {' | '.join(cells)} |" for cells in rows))
 
 
+def with_unrun_blocks(text: str) -> str:
+    return with_table(unrun_blocks.with_numbers(text), unrun_blocks.HEADING, unrun_blocks.list_rows())
+
+
 def generated() -> dict[Path, str]:
     """The content of all generated pages, by path."""
     roles = sorted(path.parent.parent for path in (ROOT / "roles").glob("*/meta/argument_specs.yml"))
@@ -387,6 +401,7 @@ def generated() -> dict[Path, str]:
         REFERENCE / "cis.md": with_checks,
         ROOT / "roles/pki/tasks/certificates.yml": role_steps.with_certificates,
         ROOT / "roles/status/README.md": with_status_checks,
+        ROOT / "docs/tested.md": with_unrun_blocks,
         ROOT / "docs/settings.md": lambda text: with_table(text, fixed_settings.HEADING, fixed_settings.list_rows()),
     }
     return {

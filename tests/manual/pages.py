@@ -2,8 +2,9 @@
 
 A comment directly above a block gives it a name:
 
-    <!-- run: status -->       a test uses this block as it stands
-    <!-- output: status -->    the scenario manual fills this block from a real run
+    <!-- run: status -->             a test uses this block as it stands
+    <!-- output: status -->          the scenario manual fills this block from a real run
+    <!-- not-run: needs a GPU -->    no test can run this block, and docs/tested.md lists it with this reason
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from tests.gate import moved
 
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
-MARKER = re.compile(r"<!-- *(run|output): *([\w-]+) *-->")
+MARKER = re.compile(r"<!-- *(run|output|not-run): *(\S.*?) *-->")
 # The first line of a block that shows a file, such as "# inventory/hosts.yml".
 PATH = re.compile(r"# ([\w./-]*[./][\w./-]*\w)(?:[,:]? .*)?\n")
 PARSER = MarkdownIt("commonmark").enable("table")
@@ -36,6 +37,7 @@ class Block:
     path: str | None
     run: str | None
     output: str | None
+    not_run: str | None  # the reason
 
     def __str__(self) -> str:
         return f"{label(self.page)}:{self.line}"
@@ -69,7 +71,11 @@ def anchors(page: Path) -> set[str]:
     tokens = _tokens(page.read_text(encoding="utf-8"))
     headings = [token for before, token in zip(tokens, tokens[1:]) if before.type == "heading_open"]
     texts = ["".join(child.content for child in heading.children or ()) for heading in headings]
-    return {re.sub(r"[^\w\- ]", "", text.strip().lower()).replace(" ", "-") for text in texts}
+    return set(map(anchor, texts))
+
+
+def anchor(heading: str) -> str:
+    return re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-")
 
 
 def blocks(page: Path) -> list[Block]:
@@ -94,6 +100,7 @@ def blocks(page: Path) -> list[Block]:
                 path=path[1] if path else None,
                 run=marker.get("run"),
                 output=marker.get("output"),
+                not_run=marker.get("not-run"),
             )
         )
     return result
@@ -107,6 +114,11 @@ def for_users() -> list[Path]:
 
 def of_roles() -> list[Path]:
     return sorted(ROOT.glob("roles/*/README.md"))
+
+
+def with_tested_commands() -> list[Path]:
+    """The pages whose shell blocks need a mark."""
+    return [*for_users(), *of_roles(), ROOT / "CONTRIBUTING.md"]
 
 
 def everything() -> list[Path]:

@@ -13,7 +13,9 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from testinfra.host import Host
 
+from tests.cluster.hosts import run_command
 from tests.cluster.playbook import Run, environment
 
 from . import output, pages
@@ -26,7 +28,7 @@ PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
 
 def blocks(name: str) -> list[pages.Block]:
     """The blocks below <!-- run: name -->, which are all on one page."""
-    [page] = {block.page for page in pages.for_users() for block in pages.blocks(page) if block.run == name}
+    [page] = {page for page in pages.with_tested_commands() for block in pages.blocks(page) if block.run == name}
     return pages.to_run(page, name)
 
 
@@ -146,6 +148,11 @@ class Reader:
 
     def follow(self, name: str, *, fails: bool = False) -> Run:
         return self.do(*blocks(name), fails=fails)
+
+    def follow_on(self, host: Host, name: str) -> str:
+        """Type the shell blocks as root on a host, and return their output."""
+        commands = "".join(self.text(block) for block in blocks(name) if block.language == "sh")
+        return run_command(host, "bash -e -o pipefail -c %s </dev/null", commands)
 
     def sees(self, name: str, run: Run, *, first: str) -> None:
         """Compare each block below <!-- output: name --> with this output. To record it, `first` matches the first line to show."""

@@ -54,18 +54,17 @@ def run_conformance_tests(*options):
     return child.returncode, lines
 
 
-def test_cluster_is_recovered_from_one_survivor(inventory, final_inventory, api, etcdctl, kubectl):
+def test_cluster_is_recovered_from_one_survivor(reader, inventory, final_inventory, api, etcdctl):
     create_config_map(api, "before-the-loss")
     run_lab_command("kill", *LOST)
     shutil.rmtree(final_inventory, ignore_errors=True)
     inventory_with_groups(inventory, final_inventory, {"masters": [SURVIVOR]})
 
-    options = ("-e", "restore_from=members", "-e", "restore_confirmed=kubernetes")
-    assert_ok(run_playbook("restore", *options, inventory=final_inventory))
+    reader.with_inventory(final_inventory).follow("survivors-confirm")
     wait_until("the load balancer", lambda: api.get(f"{CONFIG_MAPS}/before-the-loss"), within=30)
     assert member_roles(etcdctl, SURVIVOR) == all_voters([SURVIVOR])
 
-    kubectl("delete", "node", *LOST, "--ignore-not-found")
+    reader.replacing({"m2 m3": " ".join(LOST)}).follow("delete-lost-nodes")
     assert_ok(run_playbook("site", inventory=final_inventory))
     assert_ok(run_playbook("status", "-e", "status_wait=300", inventory=final_inventory))
 

@@ -10,6 +10,7 @@ import contextlib
 import json
 import os
 import re
+import shlex
 import shutil
 import ssl
 import subprocess
@@ -27,18 +28,18 @@ from tests.cluster.etcd import all_voters, endpoint_status, member_roles
 from tests.cluster.hosts import changed_items, managed_state, run_command, run_parallel
 from tests.cluster.objects import CONFIG_MAPS, create_config_map
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, kill_playbook_when, run_playbook
+from tests.cluster.power import PowerSupply
 from tests.cluster.secrets import TEST_SECRET, search_files, secret_patterns
-from tests.cluster.ssh import pipe_file
+from tests.cluster.ssh import pipe_file, ssh_command
 from tests.cluster.traffic import traffic
 from tests.cluster.wait import wait_until, wait_until_empty
 from tests.cluster.workload import IMAGE_COMMANDS, image_name, is_ready
+from tests.manual.reader import read_playbook
 
 MASTERS, WORKER = ["m1", "m2", "m3"], "w1"
 NODES = [*MASTERS, WORKER]
 CONTROL_PLANE = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
-PACKAGES = "kubeadm kubectl kubelet kubernetes-cni containerd runc"
 PODS = "/api/v1/namespaces/default/pods"
-CONFIRMED = ("-e", "adopt_confirmed=kubernetes")
 
 PLAIN = Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory")
 SURVEYED = Path(os.environ["QUORATE_TEST_INVENTORY"])
@@ -93,8 +94,10 @@ def kill(playbook, *arguments, task):
 
 
 @contextlib.contextmanager
-def edit_settings(name="group_vars/all/cluster.yml"):
-    path = SURVEYED / name
+def edit_settings(name=None):
+    """By default those of all hosts, whose file the end of the adoption renames."""
+    surveyed = "group_vars/all/cluster.yml"
+    path = SURVEYED / (name or (surveyed if (SURVEYED / surveyed).exists() else "group_vars/all.yml"))
     settings = yaml.safe_load(path.read_text(encoding="utf-8"))
     yield settings
     path.write_text(yaml.safe_dump(settings), encoding="utf-8")
@@ -206,6 +209,20 @@ def inventory_data():
     listing = listing_of(PLAIN / "hosts.yml")
     listing["_meta"]["hostvars"].update(listing_of(PLAIN / "later.yml")["_meta"]["hostvars"])
     return listing
+
+
+@pytest.fixture
+def reader(reader, addresses):
+    """Has only the kubeconfig of kubeadm."""
+    reader.environment["KUBECONFIG"] = str(OLD_KUBECONFIG)
+    logins = {name: shlex.join(ssh_command(addresses[name])) for name in ("m1", WORKER)}
+    real = {
+        "old/": f"{PLAIN}/",
+        "=inventory": f"={SURVEYED}",
+        "ssh root@192.0.2.11": logins["m1"],
+        "ssh -t root@192.0.2.21": logins[WORKER],
+    }
+    return reader.replacing(real)
 
 
 @pytest.fixture
@@ -369,9 +386,9 @@ def test_checks_of_later_tests_work_on_kubeadm(hosts, addresses, probed, assert_
     assert len(ca_keys_on_hosts(addresses)) == len(MASTERS) * len(kept("ca_keys"))
 
 
-def test_survey_writes_an_inventory_and_changes_no_host(untouched):
+def test_survey_writes_an_inventory_and_changes_no_host(reader, untouched):
     with untouched():
-        assert_ok(run_playbook("adopt_survey", "-e", f"adopt_survey_directory={SURVEYED}", inventory=PLAIN))
+        reader.follow("adopt-survey")
     report = (SURVEYED / "report.md").read_text(encoding="utf-8")
     assert "default/etcd-backup" in report
     assert "default/vip-m1" in report
@@ -467,9 +484,9 @@ def test_no_master_moves_while_another_api_server_is_down(hosts):
     assert "kube-apiserver" in active_units(hosts["m1"])
 
 
-def test_rollback_completes(probed):
+def test_rollback_completes(reader, probed):
     with probed("adopt_rollback, resumed"):
-        run("adopt_rollback")
+        assert "kube-proxy-" in reader.follow("adopt-rollback").output
 
 
 def test_kubeadm_has_its_cluster_back(hosts):
@@ -488,7 +505,7 @@ def test_pods_of_both_times_run_and_can_be_deleted(hosts, old_kubectl, assert_sa
     assert deleted.isdisjoint(running_containers(hosts[WORKER]))
 
 
-def test_adoption_in_one_piece(hosts, probed, assert_adopted):
+def test_adoption_in_one_piece(reader, hosts, probed, assert_adopted):
     # Only now, because the pod of flannel writes this file anew in a rollback.
     write_file(hosts[WORKER], "/opt/cni/bin/mesh", CHAINED_PLUGIN)
     run_command(hosts[WORKER], "chmod 755 /opt/cni/bin/mesh")
@@ -496,7 +513,7 @@ def test_adoption_in_one_piece(hosts, probed, assert_adopted):
     config["plugins"].append({"type": "mesh"})
     write_file(hosts[WORKER], CNI_FILE, json.dumps(config))
     with probed("adopt"):
-        run("adopt")
+        reader.follow("adopt")
     assert_adopted()
 
 
@@ -506,24 +523,23 @@ def test_drop_in_of_containerd_and_chained_plugin_still_work(hosts, old_kubectl)
     old_kubectl("delete", "pod", "extended", "--timeout=90s")
 
 
-def test_adopted_cluster_is_healthy_and_keeps_its_way_back(assert_refused):
+def test_adopted_cluster_is_healthy_and_keeps_its_way_back(reader, assert_refused):
     assert_unchanged(run("adopt"))
-    status = run("status").flat_output
+    status = reader.follow("adopt-check").flat_output
     assert "adopt_finish" in status
     assert "credentials-of-kubeadm" not in status
     assert_refused("adopt", "-e", "masters_encryption=true", reason="masters_encryption")
 
 
 def test_finish_refuses_without_a_drill(assert_refused):
-    assert_refused("adopt_finish", *CONFIRMED, reason="drill")
+    assert_refused(*read_playbook("adopt-finish"), reason="drill")
 
 
-def test_backup_passes_the_drill(probed):
+def test_backup_passes_the_drill(reader, probed):
     with edit_settings() as settings:
         settings["pki_archive_passphrase"] = TEST_SECRET
     with probed("backup and drill"):
-        run("backup")
-        run("drill")
+        assert "The drill has passed." in reader.follow("adopt-backup").output
 
 
 def test_finish_needs_a_confirmation_and_has_a_preview(assert_refused, hosts):
@@ -534,12 +550,12 @@ def test_finish_needs_a_confirmation_and_has_a_preview(assert_refused, hosts):
 
 def test_finish_is_killed(probed):
     with probed("adopt_finish, killed"):
-        kill("adopt_finish", *CONFIRMED, task="Delete the CA keys")
+        kill(*read_playbook("adopt-finish"), task="Delete the CA keys")
 
 
-def test_finish_completes(probed):
+def test_finish_completes(reader, probed):
     with probed("adopt_finish, resumed"):
-        run("adopt_finish", *CONFIRMED)
+        reader.follow("adopt-finish")
 
 
 def test_ca_keys_and_objects_of_kubeadm_are_gone(addresses, assert_same_containers):
@@ -564,7 +580,9 @@ def test_credentials_of_the_cron_job_stay_and_open_etcd(hosts):
         assert not hosts[name].file("/etc/kubernetes/pki/apiserver-kubelet-client.key").exists
 
 
-def test_site_changes_nothing():
+def test_site_changes_nothing_with_the_usual_layout_of_the_inventory(reader):
+    reader.follow("adopt-layout")
+    assert [path for path in SURVEYED.glob("*_vars/*") if path.is_dir()] == []
     assert_unchanged(run("site"))
 
 
@@ -588,13 +606,12 @@ def test_upgrade(probed, etcdctl):
     assert f":v{NEWEST['coredns']}" in coredns["spec"]["template"]["spec"]["containers"][0]["image"]
 
 
-def test_site_repairs_the_worker_after_its_packages_are_removed(hosts, probed, old_kubectl):
+def test_worker_returns_after_its_packages_are_removed(reader, hosts, probed):
     with probed("removal of the packages", source="m1"):
-        old_kubectl("drain", WORKER, "--timeout=120s")
-        run_command(hosts[WORKER], f"apt-get remove --yes --allow-change-held-packages {PACKAGES}")
+        reader.replacing({"apt-get remove": "apt-get remove --yes"}).follow("remove-old-packages")
         assert not hosts[WORKER].file("/usr/bin/kubelet").exists
-        run("site")
-        old_kubectl("uncordon", WORKER)
+        with PowerSupply([WORKER]):
+            reader.follow("return-without-packages")
     start_pod(old_api(), "without-packages")
 
 
@@ -604,13 +621,13 @@ def test_rotation_refuses_while_the_files_of_kubeadm_are_used(assert_refused):
     assert {path: path.read_bytes() for path in SURVEYED.glob("pki/*/*.crt")} == trusted
 
 
-def test_rotation_ends_the_old_kubeconfig(probed, addresses, old_kubectl):
+def test_rotation_ends_the_old_kubeconfig(reader, probed, old_kubectl):
     old_kubectl("delete", "cronjob", "etcd-backup", "--ignore-not-found")
     with probed("rotate_ca", clients={"kubeconfig": KubeconfigApi(NEW_KUBECONFIG)}):
-        run("rotate_ca", "-e", "rotate_until=use")
+        reader.follow("adopt-rotate")
         assert secret_of(old_api()) == TEST_SECRET
-        run("kubeconfig", "-e", "pki_user=vip pki_user_groups=kubeadm:cluster-admins pki_user_days=3")
-        pipe_file(addresses["m1"], file=SURVEYED / "vip.kubeconfig", command="cat >/etc/kubernetes/admin.conf")
+        # A later test wants a file that expires soon.
+        reader.replacing({"=365": "=3"}).follow("adopt-credentials")
         run("rotate_ca")
     assert secret_of(connect(SURVEYED / "vip.kubeconfig")) == TEST_SECRET
     with pytest.raises(ssl.SSLCertVerificationError):

@@ -10,6 +10,7 @@ import dataclasses
 import hashlib
 import json
 import os
+import re
 import ssl
 from pathlib import Path
 
@@ -22,6 +23,7 @@ from lab.versions import NEWEST
 from tests.cluster.guestbook import Guestbook, Writer
 from tests.cluster.hosts import run_command
 from tests.cluster.lab_command import run_lab_command
+from tests.cluster.notebook import Notebook
 from tests.cluster.playbook import assert_unchanged, read_objects_confirmation, smoke_test_results
 from tests.cluster.secrets import TEST_SECRET
 from tests.cluster.wait import wait_until, wait_until_empty
@@ -29,6 +31,7 @@ from tests.manual import tools
 from tests.manual.reader import VARIABLES, Reader, blocks
 
 HOSTS = (Path(__file__).resolve().parents[1] / "inventory/hosts.yml").read_text(encoding="utf-8")
+VOLUMES = "/api/v1/persistentvolumes"
 PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
 ADDRESS, GREETING, ENTRY = "192.168.77.240", "Hello 192.168.77.1, ", "Anna was here"
 # MetalLB elects the node by this hash. The volume is on the other one, so that the application outlives the power cut.
@@ -164,12 +167,35 @@ def test_deleted_namespace_returns_with_its_entries(reader, api, inventory, gues
 
     preview = assert_unchanged(reader.follow("objects-preview", fails=True))
     assert api.request("/api/v1/namespaces/guestbook").status == 404
-    reader.type(f"{blocks('objects-preview')[0].text.strip()} -e {read_objects_confirmation(preview)}")
+    example = "restore_objects_confirmed=3f9a1c07b2de"
+    listed = reader.replacing({example: read_objects_confirmation(preview)}).follow("objects-confirm")
+    assert re.search(r"persistentvolumeclaim/guestbook +Bound", listed.output), listed.last_lines
 
     assert guestbook.read()[1:] == [ENTRY, "after the backup"]
     assert ENTRY in Guestbook(ADDRESS, guestbook.context, "book.example.com").read()
     assert [one["spec"]["local"]["path"] for one in api.get("/api/v1/persistentvolumes")["items"]] == [volume]
     assert [path.name for path in (inventory / ".objects").iterdir()] == [".gitignore"]
+
+
+def test_single_objects_return(reader, guestbook):
+    names = "deployment/guestbook,service/guestbook"
+    reader.type(f"kubectl delete --namespace=guestbook {names.replace(',', ' ')}")
+    chosen = reader.replacing({"=shop": "=guestbook", "deployment/web,secret/database": names})
+    preview = chosen.follow("single-objects", fails=True)
+    chosen.replacing({"\n": f" -e {read_objects_confirmation(preview)}\n"}).follow("single-objects")
+    assert ENTRY in guestbook.read()
+
+
+def test_released_volume_is_deleted_with_its_data_on_request(reader, api, hosts, kubectl):
+    notebook = Notebook(api, kubectl)
+    notebook.deploy()
+    [volume] = [one for one in api.get(VOLUMES)["items"] if one["spec"]["claimRef"]["namespace"] == "default"]
+    name, path = volume["metadata"]["name"], volume["spec"]["local"]["path"]
+    reader.type(f"kubectl delete statefulset/notebook pvc/{volume['spec']['claimRef']['name']}")
+    assert any(host.file(path).exists for host in hosts.values())
+    reader.replacing({"NAME": name}).follow("delete-volume")
+    wait_until("the end of the volume", lambda: api.request(f"{VOLUMES}/{name}").status == 404, within=120)
+    assert not any(host.file(path).exists for host in hosts.values())
 
 
 def test_second_run_changes_nothing(reader):

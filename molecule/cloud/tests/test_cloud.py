@@ -110,9 +110,9 @@ def test_node_that_the_cloud_does_not_know_keeps_taking_pods(in_cloud, api, clou
     assert taints(node_objects(api)["w1"]) == set()
 
 
-def test_running_cluster_is_handed_over(in_cloud, api, cloud):
+def test_running_cluster_is_handed_over(reader, in_cloud, api, cloud):
     before = {name: node["metadata"]["uid"] for name, node in node_objects(api).items()}
-    assert_ok(run_playbook("site", inventory=in_cloud))
+    assert reader.with_inventory(in_cloud).follow("cloud-controller").output.count(" lab://") >= len(before)
     assert_initialized(api, cloud, ["m1", "m2", "m3", "w1"])
     assert {name: node["metadata"]["uid"] for name, node in node_objects(api).items()} == before
     assert_unchanged(assert_ok(run_playbook("site", inventory=in_cloud)))

@@ -19,6 +19,7 @@ from tests.cluster.availability import assert_available
 from tests.cluster.hosts import run_command, run_parallel, run_script, start_times
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.wait import wait_until
+from tests.manual.reader import Reader, read_playbook
 
 # A path that each client certificate of a node may read before the node is expelled.
 ALLOWED_PATHS = {
@@ -26,7 +27,6 @@ ALLOWED_PATHS = {
     "/etc/kubernetes/kube-proxy/pki/client.crt": "/api/v1/services",
     "/etc/kubernetes/flanneld/client.crt": "/api/v1/nodes",
 }
-EXPEL_VARS = "--extra-vars={remove_hosts: %s, remove_compromised: true}"
 
 GetStatuses = Callable[[], Mapping[str, int]]
 
@@ -70,6 +70,7 @@ def statuses(
 
 
 def test_expelled_worker_is_rejected(
+    reader: Reader,
     compromised: str,
     statuses: GetStatuses,
     inventory: Path,
@@ -82,11 +83,11 @@ def test_expelled_worker_is_rejected(
     assert set(statuses().values()) == {200}
     remaining = sorted({*hosts} - {compromised})
     before = run_parallel(lambda name: start_times(hosts[name]), remaining)
-    check_run = assert_ok(run_playbook("remove", "--check", EXPEL_VARS % compromised, inventory=inventory))
+    check_run = assert_ok(run_playbook(*read_playbook("expel"), "--check", inventory=inventory))
     assert "the API servers refuse its certificates" in check_run.flat_output
     assert set(statuses().values()) == {200}
     with assert_available(api, addresses, through=other_worker, servers=group_hosts("masters")):
-        run = assert_ok(run_playbook("remove", EXPEL_VARS % compromised, inventory=inventory))
+        run = reader.follow("expel")
     assert f"Switch off {compromised}" in run.flat_output
     assert re.search(rf"^{compromised} +: modules=0 +commands=0", run.output, re.MULTILINE), (
         "the run must not contact the worker"

@@ -36,7 +36,7 @@ def member(hosts: Mapping[str, Host], inventory: Path, etcdctl: Callable[..., st
     assert [start_times(hosts[name])["etcd"] for name in OTHERS] == before
 
 
-def test_damaged_database_is_named_and_the_command_repairs_it(member: Host, inventory: Path) -> None:
+def test_damaged_database_is_named_and_the_command_repairs_it(reader, member: Host, inventory: Path) -> None:
     etcd.break_member(member, f"dd if=/dev/zero of={DATA}/snap/db bs=4096 count=2 conv=notrunc")
     digest = run_command(member, f"sha256sum < {DATA}/snap/db")
     for name in ("status", "site"):
@@ -44,9 +44,15 @@ def test_damaged_database_is_named_and_the_command_repairs_it(member: Host, inve
         assert run.code != 0, run.last_lines
         assert "failed to open database: invalid database" in run.flat_output, run.last_lines
         assert COMMAND in run.flat_output, run.last_lines
-    assert_ok(run_playbook("maintain_etcd", "-e", COMMAND, inventory=inventory))
+    reader.replacing({"m2": MEMBER}).follow("rebuild-member")
     assert run_command(member, f"cat {DATA}.backup-*/snap/db | sha256sum") == digest
     assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
+
+
+def test_member_whose_data_is_set_aside_is_replaced(reader, member: Host, inventory: Path) -> None:
+    reader.follow_on(member, "set-data-aside")
+    assert_ok(run_playbook("site", inventory=inventory))
+    assert member.file(f"{DATA}.backup-damaged/snap/db").exists
 
 
 def test_damaged_log_is_healed_without_a_spare_also_after_a_kill(member: Host, inventory: Path) -> None:

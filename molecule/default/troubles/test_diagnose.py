@@ -11,6 +11,7 @@ from tests.cluster.diagnosis import texts
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.secrets import control_node_secrets, host_secrets, secrets_in_text
+from tests.manual.reader import read_playbook
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -34,17 +35,16 @@ def test_archive_has_the_cause_and_no_secret(hosts, inventory, tmp_path):
         f"{DROP_IN}.env": f"B={own['file']}\n",
         f"{VOLUME}/volumes/kubernetes.io~secret/a/key": own["mounted"],
     }
-    settings = {"diagnose_hosts": "w1", "diagnose_directory": str(tmp_path), "database_password": own["variable"]}
+    settings = {"diagnose_directory": str(tmp_path), "database_password": own["variable"]}
     (tmp_path / "settings.json").write_text(json.dumps(settings))
+    command = [*read_playbook("diagnose"), f"--extra-vars=@{tmp_path / 'settings.json'}"]
     try:
         for path, text in files.items():
             run_command(hosts["w2"], "printf %s %s | install -D -m 0600 /dev/stdin %s", "%s", text, path)
         run_command(hosts["w2"], "systemctl daemon-reload && systemctl stop kube-proxy")
         run_command(hosts["w2"], "python3 -c %s %s 'the cause' && journalctl --sync", LOG, " ".join(own.values()))
         before = start_times(hosts["w2"])
-        run = assert_unchanged(
-            assert_ok(run_playbook("diagnose", f"--extra-vars=@{tmp_path / 'settings.json'}", inventory=inventory))
-        )
+        run = assert_unchanged(assert_ok(run_playbook(*command, inventory=inventory)))
         assert start_times(hosts["w2"]) == before
     finally:
         run_command(

@@ -73,13 +73,12 @@ def test_add_on_whose_pod_is_never_created_fails_with_the_words_of_kubelet(inven
     assert 'configmap "absent" not found' in run.flat_output, run.last_lines
 
 
-def test_remove_names_the_finalizer_of_a_node_and_its_command_helps(inventory, kubectl):
-    remove = ("remove", "--extra-vars=remove_hosts=w2")
+def test_remove_names_the_finalizer_of_a_node_and_its_command_helps(reader, inventory, kubectl):
     kubectl("patch", "node", "w2", "--type=merge", '--patch={"metadata": {"finalizers": ["example.com/agent"]}}')
-    run = run_playbook(*remove, inventory=inventory)
+    run = reader.follow("remove-worker", fails=True)
     assert run.code == 2
     assert "nothing has removed the finalizers example.com/agent" in run.flat_output, run.last_lines
     command = run.flat_output.replace('\\"', '"').partition("remove them: kubectl ")[2].partition("}'")[0] + "}'"
     kubectl(*shlex.split(command))
-    assert_ok(run_playbook(*remove, inventory=inventory))
+    reader.follow("remove-worker")
     assert_ok(run_playbook("site", inventory=inventory))

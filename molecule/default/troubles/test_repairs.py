@@ -59,22 +59,26 @@ def pod(api, kubectl, hosts):
         run_command(hosts["m2"], f"rm -rf {DATA}/volume")
 
 
-def test_service_with_another_address_is_named_and_replaced(api, kubectl, play, status, tmp_path):
+def test_service_with_another_address_is_named_and_replaced(reader, api, kubectl, play, status):
     service = api.get(SERVICE)
     address = service["spec"].pop("clusterIP")
     del service["spec"]["clusterIPs"]
     service["metadata"] = {"name": "kube-dns", "namespace": "kube-system"}
-    plan = tmp_path / "plan.json"
+    plan = reader.directory / "plan.json"
     kubectl("replace", "--force", "--filename=-", stdin=json.dumps(service))
     try:
         [finding] = status()
         assert address in finding["what"]
-        assert_ok(play("site", "--limit=masters", "--check", f"--extra-vars=cluster_plan_json={plan}"))
+        assert "Drift" in reader.follow("detect-drift", fails=True).output
+        reader.follow("write-plan")
+        assert "kube-dns" in plan.with_suffix(".md").read_text()
         assert [change["action"] for change in json.loads(plan.read_text())["changes"]] == ["replace"]
         assert api.get(SERVICE)["spec"]["clusterIP"] != address
+        reader.follow("apply-plan")
+        assert api.get(SERVICE)["spec"]["clusterIP"] == address
+        reader.follow("detect-drift")
     finally:
         assert_ok(play("site", "--limit=masters"))
-    assert api.get(SERVICE)["spec"]["clusterIP"] == address
     assert status() == []
 
 
@@ -96,7 +100,7 @@ def test_nodes_whose_firewall_drops_queries_are_named(api, hosts, status):
     assert found == [("dns_path", "broken", ["w1"]), ("dns_path", "warning", ["m2"])]
 
 
-def test_damaged_runtime_of_a_master_is_rebuilt(api, hosts, play, status, pod):
+def test_damaged_runtime_of_a_master_is_rebuilt(reader, api, hosts, play, status, pod):
     host = hosts["m2"]
     options = "--limit m2 -e container_runtime_rebuild=m2"
     files = (
@@ -120,7 +124,7 @@ def test_damaged_runtime_of_a_master_is_rebuilt(api, hosts, play, status, pod):
         assert_ok(play("site", "--check", *options.split()))
         assert containers == set(run_command(host, "pidof pause").split())
     finally:
-        assert_ok(play("site", *options.split()))
+        reader.replacing({"w1": "m2"}).follow("rebuild-runtime")
 
     def runs_again():
         [container] = api.get(POD)["status"]["containerStatuses"]

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from testinfra.host import Host
 
 from tests.cluster.hosts import run_command, run_parallel
+from tests.manual.reader import Reader
 
 INSTALL = "apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends firewalld network-manager"
 # NetworkManager does not manage eth0 of a container. So it knows no name servers, and would wait for an interface for a minute at each boot.
@@ -34,6 +35,15 @@ def test_firewalld_blocks_connections_between_hosts(hosts: Mapping[str, Host]) -
     hosts["w1"].run_expect([0], CONNECT, address)
     hosts["m1"].run_expect([1, 124], CONNECT, address)
     run_command(hosts["w1"], "systemctl stop open-port.socket")
+
+
+def test_port_of_the_api_is_opened(reader: Reader, hosts: Mapping[str, Host]) -> None:
+    connect, address = CONNECT.replace("10250", "6443"), hosts["m1"].backend.get_hostname()
+    run_command(hosts["m1"], LISTEN.replace("10250", "6443"))
+    hosts["w1"].run_expect([1, 124], connect, address)
+    reader.follow_on(hosts["m1"], "open-api-port")
+    hosts["w1"].run_expect([0], connect, address)
+    run_command(hosts["m1"], "systemctl stop open-port.socket")
 
 
 def test_ubuntu_resolves_names_with_a_local_stub(hosts: Mapping[str, Host]) -> None:

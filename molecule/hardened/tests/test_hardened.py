@@ -10,7 +10,6 @@ from lab import versions
 from tests.cluster import openscap
 from tests.cluster.hosts import CLUSTER_FOLDERS, run_command
 from tests.cluster.playbook import assert_ok, run_playbook, smoke_test_results
-from tests.manual.reader import blocks
 
 FORWARDING_RULE = "sysctl_net_ipv4_ip_forward"
 
@@ -67,13 +66,12 @@ def test_pods_work_after_a_reboot(inventory, hosts):
     assert_smoke_test_passes(inventory)
 
 
-def test_sysctl_keeps_forwarding_on_after_the_step_of_the_page(hosts):
-    [block] = blocks("keep-forwarding")
-    run_command(hosts["w1"], "bash -ec %s", block.text)
+def test_sysctl_keeps_forwarding_on_after_the_step_of_the_page(reader, hosts):
+    reader.follow_on(hosts["w1"], "keep-forwarding")
     run_command(hosts["w1"], "sysctl --system")
     assert hosts["w1"].sysctl("net.ipv4.ip_forward") == 1
 
 
-def test_reset_removes_the_node(inventory, hosts):
-    assert_ok(run_playbook("reset", "--limit=w1", "--extra-vars=reset_confirmed=true", inventory=inventory))
+def test_reset_removes_the_node(reader, hosts):
+    reader.replacing({"w2": "w1"}).follow("reset-worker")
     assert [folder for folder in CLUSTER_FOLDERS if hosts["w1"].file(folder).exists] == []

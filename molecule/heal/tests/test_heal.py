@@ -37,7 +37,7 @@ from tests.cluster.playbook import (
     run_playbook,
 )
 from tests.cluster.wait import wait_until
-from tests.manual.reader import Reader, blocks
+from tests.manual.reader import Reader, blocks, replace_all
 
 WATCHER_MODE = "--extra-vars=heal_mode=patient"
 ANSIBLE_RULEBOOK = ROOT / "tests/gate/eda.sh"
@@ -308,16 +308,17 @@ def test_rulebook_cancels_and_starts_replacements(
     (tmp_path / "vars.yml").write_text(
         yaml.safe_dump({"etcd_inventory": str(folder), "etcd_every": 2}), encoding="utf-8"
     )
-    words = [
-        "--rulebook=quorate.kubernetes.heal_etcd",
-        "--inventory=extensions/eda/inventory.yml",
-        f"--vars={tmp_path / 'vars.yml'}",
-    ]
+    real = {
+        "ansible-rulebook": f"exec {ANSIBLE_RULEBOOK}",
+        "vars.yml": str(tmp_path / "vars.yml"),
+        "~/.ansible/collections": str(ROOT / "collections"),
+    }
+    [command] = blocks("rulebook")
     log = tmp_path / "eda.log"
     with (
         log.open("w", encoding="utf-8") as output,
         subprocess.Popen(
-            [ANSIBLE_RULEBOOK, *words],
+            ["bash", "-c", replace_all(command.text, real)],
             cwd=ROOT,
             stdin=subprocess.DEVNULL,
             stdout=output,

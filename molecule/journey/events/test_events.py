@@ -88,11 +88,11 @@ def test_status_warns_before_its_database_is_full(play, hosts, eventsctl):
     assert re.search(r"the database of etcd-events on m2 has [89]\d % of its maximum size", output), output
 
 
-def test_maintenance_shrinks_its_database(play, eventsctl):
+def test_maintenance_shrinks_its_database(reader, eventsctl):
     # A compaction by the playbook keeps the last 1,000 revisions, which would be all of them.
     eventsctl("m1", "compact", "--physical", str(endpoint_status(eventsctl, "m1")["header"]["revision"]))
     before = endpoint_status(eventsctl, "m2")["dbSize"]
-    assert_ok(play("maintain_etcd", etcd_defragment="always"))
+    reader.follow("defragment")
     assert endpoint_status(eventsctl, "m2")["dbSize"] < before / 2
 
 
@@ -105,12 +105,12 @@ def test_host_does_not_reboot_while_another_member_is_down(play, hosts, eventsct
     wait_until("the member", lambda: eventsctl("m3", "endpoint", "health"), within=60)
 
 
-def test_it_can_be_given_up_without_a_quorum(play, api, hosts, etcdctl):
+def test_it_can_be_given_up_without_a_quorum(reader, play, api, hosts, etcdctl):
     for name in ("m2", "m3"):
         run_command(hosts[name], f"systemctl stop etcd-events && rm -r {DATA}/member")
     wait_until("an API server that is not ready", lambda: api.request("/readyz").status != 200, within=60)
     assert "the etcd for Events has no quorum" in play("status").flat_output
-    assert_ok(play("site", cluster_events_store="shared"))
+    reader.follow("discard-events")
     assert has_event(etcdctl, new_event(api))
     assert [name for name in MASTERS if hosts[name].file("/etc/systemd/system/etcd-events.service").exists] == []
     assert run_command(hosts["m1"], f"ls {DATA}").startswith("member.backup-")

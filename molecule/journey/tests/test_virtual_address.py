@@ -49,7 +49,8 @@ def members_in_use(host):
     return set(re.findall(r"(\S+):2379 .*haproxy", run_command(host, "ss -Htnp state established dport = 2379")))
 
 
-def test_kubeconfig_has_the_address(api, inventory):
+def test_kubeconfig_has_the_address(reader, api, inventory):
+    assert f"is running at https://{ADDRESS}:" in reader.follow("virtual-address").output
     assert (api.host, api.request("/readyz").status) == (ADDRESS, 200)
     assert_ok(run_playbook("status", inventory=inventory))
 
@@ -115,8 +116,8 @@ def test_unusable_address_is_refused(inventory, address, words):
 
 
 @pytest.mark.release
-def test_master_leaves_and_joins(api, inventory, node_names):
-    assert_ok(run_playbook("remove", "-eremove_hosts=m3", inventory=inventory))
+def test_master_leaves_and_joins(reader, api, inventory, node_names):
+    reader.follow("remove-master")
     wait_until_ready(api)
     assert_ok(run_playbook("site", inventory=inventory))
     assert len(api.get("/api/v1/nodes")["items"]) == len(node_names)

@@ -120,3 +120,9 @@ def test_reset_leaves_no_rules(inventory, hosts):
         for word in ("flannel", "kube-", "hostport")
         if word in run_command(hosts["w1"], "nft list ruleset").lower()
     ]
+
+
+def test_selinux_becomes_permissive_for_good(reader, hosts):
+    reader.follow_on(hosts["w1"], "selinux-permissive")
+    assert run_command(hosts["w1"], "getenforce").strip() == "Permissive"
+    assert "Mode from config file: permissive" in " ".join(run_command(hosts["w1"], "sestatus").split())

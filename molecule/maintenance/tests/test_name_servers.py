@@ -1,4 +1,4 @@
-"""The hosts get another name server, and the old one is turned off, while CoreDNS keeps running."""
+"""A domain gets its own name servers. The hosts get another name server, and the old one is turned off, while CoreDNS keeps running."""
 
 from __future__ import annotations
 
@@ -49,9 +49,11 @@ def name_servers(hosts, addresses, workload, kubectl):
     restart_coredns(kubectl)
 
 
-@pytest.mark.usefixtures("name_servers")
-def test_status_finds_that_coredns_asks_the_old_server(hosts, addresses, workload, kubectl, inventory, reader):
-    def pod_resolves():
+@pytest.fixture
+def pod_resolves(workload, kubectl):
+    """A function that says whether a pod resolves a name of the domain."""
+
+    def resolves():
         # No cache has a new name.
         target = f"{uuid.uuid4().hex}.{DOMAIN}.:{PORTS['http']}"
         command = ("/agnhost", "connect", "--timeout=5s", target)
@@ -61,6 +63,32 @@ def test_status_finds_that_coredns_asks_the_old_server(hosts, addresses, workloa
             return False
         return True
 
+    return resolves
+
+
+@pytest.mark.usefixtures("name_servers")
+def test_stub_domain_has_its_own_servers(editing_reader, hosts, addresses, inventory, workload, kubectl, pod_resolves):
+    run_command(hosts[OLD], "systemctl stop name-server")
+    wait_until("the end of all answers", lambda: not pod_resolves(), within=60)
+    real = {"corp.example.com": DOMAIN, "192.0.2.53": addresses[OLD], "192.0.2.54": addresses[NEW]}
+    try:
+        editing_reader.replacing(real).follow("stub-domain")
+        wait_until("an answer of the second server", pod_resolves, within=120)
+        kubectl(
+            "exec",
+            f"--namespace={NAMESPACE}",
+            workload.pods()[0].name,
+            "--",
+            "/agnhost",
+            "connect",
+            "kubernetes.default:443",
+        )
+    finally:
+        assert_ok(run_playbook("site", inventory=inventory))
+
+
+@pytest.mark.usefixtures("name_servers")
+def test_status_finds_that_coredns_asks_the_old_server(hosts, addresses, inventory, reader, pod_resolves):
     wait_until("an answer of the old server", pod_resolves, within=60)
     use_name_server(hosts, addresses[NEW])
     run_command(hosts[OLD], "systemctl stop name-server")

@@ -7,10 +7,11 @@ import pytest
 from tests.cluster.hosts import run_command, run_script
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.power import PowerSupply
+from tests.manual.reader import read_playbook
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
-ARGUMENTS = ("--limit=w1", "--extra-vars=reboot_upgrade_packages=true")
+COMMAND = (*read_playbook("os-updates"), "--limit=w1")
 # A small package of Debian. An empty one with a lower version takes its place, and notes what runs while it is replaced.
 PACKAGE = "sl"
 PROCESSES = "/root/processes-during-upgrade"
@@ -37,7 +38,7 @@ def test_preview_names_new_packages_and_writes_nothing(outdated, inventory):
         return {path: entry for path, entry in found.items() if entry["kind"] == "file"}
 
     before = read_contents()
-    run = assert_ok(run_playbook("reboot", *ARGUMENTS, "--check", inventory=inventory))
+    run = assert_ok(run_playbook(*COMMAND, "--check", inventory=inventory))
     assert "w1: reboot host (packages will be upgraded: " in run.flat_output
     assert read_contents() == before
 
@@ -46,10 +47,10 @@ def test_packages_are_upgraded_after_the_application_has_stopped(outdated, noteb
     notebook.write("before-the-update")
     assert APPLICATION in run_command(outdated, "ps -e -o args")
     with PowerSupply(["w1"]):
-        assert_ok(run_playbook("reboot", *ARGUMENTS, inventory=inventory))
+        assert_ok(run_playbook(*COMMAND, inventory=inventory))
     assert outdated.package(PACKAGE).version != "0"
     processes = outdated.file(PROCESSES).content_string
     assert "kubelet" in processes
     assert APPLICATION not in processes
     assert notebook.read()[-1] == "before-the-update"
-    assert "No host has to reboot." in assert_ok(run_playbook("reboot", *ARGUMENTS, inventory=inventory)).flat_output
+    assert "No host has to reboot." in assert_ok(run_playbook(*COMMAND, inventory=inventory)).flat_output

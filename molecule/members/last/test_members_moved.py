@@ -23,6 +23,7 @@ from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.workload import is_ready
+from tests.manual.reader import Reader
 
 pytestmark = pytest.mark.release
 
@@ -87,6 +88,7 @@ def test_all_members_are_defragmented(
 
 
 def test_etcd_moves_off_the_masters(
+    reader: Reader,
     altered_inventory: Callable[..., Path],
     available: Probing,
     hosts: Mapping[str, Host],
@@ -98,11 +100,8 @@ def test_etcd_moves_off_the_masters(
     # Monitor only the members that stay. Both others stop in the end.
     liveness = liveness_checks(addresses, ETCD_HOSTS, client=etcd_client)
     with available(through="m2", etcd=liveness):
-        assert_ok(
-            run_playbook(
-                "remove", "--extra-vars=remove_members=m1,m2", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)
-            )
-        )
+        of_two_masters = reader.replacing({"m1,m2,m3": ",".join(MASTERS)})
+        of_two_masters.with_inventory(altered_inventory(*MASTERS, *ETCD_HOSTS)).follow("remove-members")
     assert member_roles(etcdctl, "w1") == all_voters(ETCD_HOSTS)
     assert cluster_id(etcdctl, "w1") == old_cluster_id
     assert run_parallel(lambda name: configured_endpoints(hosts, name), MASTERS) == dict.fromkeys(

@@ -26,6 +26,7 @@ from tests.cluster.ssh import pipe_file
 from tests.cluster.upstream import IMAGES, Upstream, sha256
 from tests.cluster.wait import wait_until_empty
 from tests.cluster.workload import Workload, image_name
+from tests.manual.reader import Reader
 
 ARCHITECTURE = platform.architecture()
 FLANNEL_CNI = f"flannel-{ARCHITECTURE}"
@@ -129,6 +130,19 @@ def installed(site: Site, upstream: Upstream) -> Run:
     }
     upstream.faults = {upstream.stored_at(name): answers for name, answers in faults.items()}
     return assert_ok(site.run())
+
+
+@pytest.mark.usefixtures("installed")
+def test_control_node_downloads_through_the_proxy_of_its_shell(
+    reader: Reader, site: Site, upstream: Upstream, hosts: Mapping[str, Host], tmp_path: Path
+) -> None:
+    """The cache is empty, and a host has lost a binary."""
+    run_command(hosts["m1"], "rm /opt/quorate/cri_tools/*/crictl")
+    reader.environment.update(SSL_CERT_FILE=str(upstream.certificate), no_proxy="", https_proxy="")
+    before = len(upstream.requests)
+    real = {"http://proxy.example.com:3128": upstream.url, "192.0.2.": "192.168.77."}
+    reader.replacing(real).with_variables(**{**site.variables, "artifacts_cache": str(tmp_path)}).follow("proxy")
+    assert [request for request in upstream.requests[before:] if "crictl" in request]
 
 
 def test_retries_and_progress_are_shown(installed: Run) -> None:

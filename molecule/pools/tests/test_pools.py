@@ -16,6 +16,7 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from lab import paths, platform
 from lab.cloud import Cloud
+from lab.inventory import SETTINGS
 from lab.podman import Lab
 from lab.versions import NEWEST
 from tests.cluster.hosts import run_command
@@ -47,8 +48,11 @@ class Site(Pools):
         full = {**self.web, "maximum": 0}
         self.variables = {"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": self.web, "full": full}}
 
-    def run(self, playbook, *arguments):
+    def save_variables(self):
         (self.folder / "group_vars/all/pools.yml").write_text(yaml.safe_dump(json.loads(json.dumps(self.variables))))
+
+    def run(self, playbook, *arguments):
+        self.save_variables()
         return run_playbook(playbook, *arguments, inventory=self.folder)
 
 
@@ -60,6 +64,13 @@ def site(inventory, tmp_path_factory):
     link_inventory(inventory / "group_vars/all", folder / "group_vars/all")
     with Cloud(lab, inventory=inventory).served() as cloud:
         yield Site(folder, cloud=cloud, lab=lab)
+
+
+@pytest.fixture
+def reader(reader, site):
+    site.save_variables()
+    reader.environment["KUBECONFIG"] = str(site.folder / "admin.kubeconfig")
+    return reader.with_inventory(site.folder)
 
 
 @pytest.fixture(scope="module")
@@ -81,13 +92,12 @@ def assert_pods_talk(workload):
     wait_until_empty("connections between all pods", workload.connection_problems, within=120)
 
 
-def test_running_cluster_gets_pools(site, hosts):
+def test_running_cluster_gets_pools(reader, site, hosts):
     assert "Run the playbook site first" in site.run("user_data").flat_output
     assert "--enable-bootstrap-token-auth" in assert_ok(site.run("site", "--check", "--diff")).output
     assert not (site.folder / "pki/pools").exists()
-    assert_ok(site.run("site"))
+    reader.follow("create-pool")
     assert_unchanged(assert_ok(site.run("site")))
-    assert_ok(site.run("user_data"))
     assert_unchanged(assert_ok(site.run("user_data")))
     assert max(len(site.user_data(kind=kind)) for kind in ("cloud-init", "script")) < 16000
     keys = {name: (site.folder / f"pki/{name}/ca.key").read_text() for name in ("kubernetes", "pools")}
@@ -96,11 +106,17 @@ def test_running_cluster_gets_pools(site, hosts):
     ) & keys.keys() == {"pools"}
 
 
-def test_machines_join_without_a_run(site, workload_on, kubectl, report):
+def test_machines_join_without_a_run(reader, site, workload_on, kubectl, report):
     site.boot("web-1")
     site.wait_for("web-1")
     site.boot("web-2", kind="script")
     site.wait_for("web-2")
+    # The command ends only when it is interrupted.
+    watched = reader.replacing({"kubectl ": "timeout 5 kubectl "}).follow("watch-pool", fails=True)
+    assert {tuple(line.split()[:2]) for line in watched.output.splitlines()[1:]} == {
+        ("web-1", "Ready"),
+        ("web-2", "Ready"),
+    }
     workload = workload_on("m1", "web-1", "web-2")
     workload.deploy()
     assert_pods_talk(workload)
@@ -141,26 +157,25 @@ class TestStolenToken(StolenTokenTests):
     """With the cluster that site has built."""
 
 
-def test_machine_that_cannot_join_says_why_and_tries_again(site):
+def test_machine_that_cannot_join_says_why_and_tries_again(reader, site):
+    reason = "the pool full has its maximum of 0 nodes"
     site.boot("full-1", pool="full")
-    wait_until("the reason", lambda: "the pool full has its maximum of 0 nodes" in site.journal("full-1"), within=90)
+    wait_until("the reason", lambda: reason in reader.follow_on(site.host("full-1"), "pool-logs"), within=90)
+    assert reason in reader.follow_on(site.host("m1"), "pool-logs")
     site.variables["cluster_pools"]["full"] |= {"maximum": 1, "taints": ["only=tests:NoSchedule"]}
     assert_ok(site.run("site"))
     site.wait_for("full-1")
     assert {"key": "only", "value": "tests", "effect": "NoSchedule"} in site.nodes()["full-1"]["spec"]["taints"]
 
 
-def test_status_and_inventory_know_the_nodes(site, tmp_path):
+def test_status_and_inventory_know_the_nodes(reader, site):
     output = site.run("status").flat_output
     assert "the pool full has its maximum of 1 nodes" in output
     assert "not in the inventory" not in output
-    source = tmp_path / "machines.pools.yml"
-    source.write_text(
-        yaml.safe_dump({"plugin": "quorate.kubernetes.pools", "kubeconfig": str(site.folder / "admin.kubeconfig")})
-    )
-    listed = json.loads(
-        subprocess.run(["ansible-inventory", "-i", source, "--list"], capture_output=True, text=True, check=True).stdout
-    )
+    # The key of the lab stands for the one that a cloud would add.
+    pinged = reader.replacing({"-m ping": f"-m ping -e @{SETTINGS}"}).follow("ping-pool")
+    assert sorted(re.findall(r"(?m)^(\S+) \| SUCCESS", pinged.output)) == ["web-1", "web-2"]
+    listed = json.loads(reader.type("ansible-inventory -i machines.pools.yml --list").output)
     assert (listed["pool_web"]["hosts"], listed["pool_full"]["hosts"]) == (["web-1", "web-2"], ["full-1"])
     assert site.addresses()["web-2"] in str(listed["_meta"]["hostvars"]["web-2"]["ansible_host"])
 
@@ -207,9 +222,9 @@ def test_upgrade_drains_one_node_after_the_other(site, workload_on):
     assert_pods_talk(workload_on("m1", "web-1", "web-2"))
 
 
-def test_deleted_node_joins_again_with_the_user_data_of_the_former_version(site, workload_on):
+def test_deleted_node_joins_again_with_the_user_data_of_the_former_version(reader, site, workload_on):
     former = site.nodes()["web-2"]["metadata"]["uid"]
-    assert site.api.request("/api/v1/nodes/web-2", method="DELETE").status == 200
+    reader.follow("delete-pool-node")
     site.wait_for("web-2")
     assert site.nodes()["web-2"]["metadata"]["uid"] != former
     assert_pods_talk(workload_on("m1", "web-1", "web-2"))
@@ -302,6 +317,14 @@ def test_rotation_of_both_cas_keeps_the_nodes(site, workload_on, kubectl):
     )
 
 
+def test_rotation_of_the_key_of_the_tokens_ends_the_old_ones(reader, site):
+    old = site.join_file()
+    reader.follow("rotate-pool-tokens")
+    thief = Machine(Target(site.api, old["ca"], {"web": old["token"]}, NETWORK, ("m1", "")), "web-8")
+    assert site.join_file()["token"] != old["token"]
+    wait_until("the end of the token", lambda: thief.request("/api").status == 401, within=30)
+
+
 def test_worker_of_the_inventory_joins_beside_pools(site, report):
     """Both times begin when the cloud is asked for the machine."""
     began = time.monotonic()
@@ -316,10 +339,13 @@ def test_worker_of_the_inventory_joins_beside_pools(site, report):
     assert "w1" not in site.nodes()
 
 
-def test_vanished_machines_are_forgotten_and_the_last_pool_ends(site):
-    for name in ("web-1", "web-3", "web-4"):
+def test_vanished_machines_are_forgotten_and_the_last_pool_ends(reader, site):
+    for name in ("web-1", "web-3"):
         site.lab.delete(name)
-    wait_until_empty("the deletion of the Nodes", lambda: sorted(site.nodes()), within=180)
+    wait_until("the deletion of the Nodes", lambda: sorted(site.nodes()) == ["web-4"], within=180)
+    site.lab.delete("web-4")
+    reader.follow("delete-pool-nodes")
+    assert site.nodes() == {}
     site.variables["cluster_pools"] = {}
     assert_ok(site.run("site"))
     assert_unchanged(assert_ok(site.run("site")))

@@ -20,6 +20,7 @@ from tests.cluster.etcd import encryption_keys_in_use, liveness_checks, operator
 from tests.cluster.hosts import run_command, run_parallel, run_script
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
 from tests.cluster.workload import Workload
+from tests.manual.reader import Reader, read_playbook
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -76,7 +77,7 @@ def client_pod(kubectl: Callable[..., str], workload: Workload) -> Iterator[str]
 
 @pytest.mark.usefixtures("old_cas", "client_pod")
 def test_old_clients_work_during_the_first_stages(
-    inventory: Path, old_client: Api, available: Callable[[Api], AbstractContextManager[None]]
+    reader: Reader, inventory: Path, old_client: Api, available: Callable[[Api], AbstractContextManager[None]]
 ) -> None:
     """The run is killed in the stage that adds the new CA of Kubernetes, and in the one that uses it. The last run includes the other CAs."""
     alone = "--extra-vars=rotate_only=kubernetes"
@@ -90,12 +91,11 @@ def test_old_clients_work_during_the_first_stages(
                 line="changed",
             )
             kill_playbook_at("rotate_ca", alone, inventory=inventory, task="Restart the API server", line="changed")
-        assert_ok(run_playbook("rotate_ca", "--extra-vars=rotate_until=use", inventory=inventory))
+        reader.follow("rotate-ca-use")
 
 
-def test_old_ca_is_kept_while_pods_trust_only_the_old_ca(inventory: Path, old_client: Api, client_pod: str) -> None:
-    run = run_playbook("rotate_ca", inventory=inventory)
-    assert run.code != 0
+def test_old_ca_is_kept_while_pods_trust_only_the_old_ca(reader: Reader, old_client: Api, client_pod: str) -> None:
+    run = reader.follow("rotate-ca-drop", fails=True)
     assert (
         f"The old CA was not dropped, because pods have started before they were given the new one: {client_pod}"
         in run.flat_output
@@ -105,7 +105,7 @@ def test_old_ca_is_kept_while_pods_trust_only_the_old_ca(inventory: Path, old_cl
 
 
 def test_old_clients_are_rejected_after_the_last_stage(
-    inventory: Path, old_client: Api, available: Callable[[Api], AbstractContextManager[None]]
+    reader: Reader, inventory: Path, old_client: Api, available: Callable[[Api], AbstractContextManager[None]]
 ) -> None:
     new_client = connect(inventory / "admin.kubeconfig")
     extra_vars = "--extra-vars=rotate_ignore_outdated_clients=true"
@@ -117,7 +117,7 @@ def test_old_clients_are_rejected_after_the_last_stage(
             task="Change the files on the control node: drop",
             line="changed",
         )
-        assert_ok(run_playbook("rotate_ca", extra_vars, inventory=inventory))
+        reader.with_variables(rotate_ignore_outdated_clients=True).follow("rotate-ca-drop")
     with pytest.raises(ssl.SSLCertVerificationError):
         old_client.get("/api/v1/nodes")
     assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
@@ -172,6 +172,7 @@ def kept_secret(kubectl: Callable[..., str]) -> Iterator[Callable[[], Any]]:
 
 
 def test_rotation_replaces_encryption_and_token_keys(
+    reader: Reader,
     inventory: Path,
     hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
@@ -187,14 +188,14 @@ def test_rotation_replaces_encryption_and_token_keys(
     with available(api):
         for stage in ("add", "use", "drop"):
             kill_playbook_at(
-                "rotate_keys",
+                *read_playbook("rotate-keys"),
                 inventory=inventory,
                 task=f"Change the files on the control node: {stage}",
                 line="changed",
             )
-        run = assert_ok(run_playbook("rotate_keys", inventory=inventory))
+        run = reader.follow("rotate-keys")
     assert "these Secrets have tokens that it signed, which never expire: default/endless." in run.flat_output
-    kubectl("patch", "secret", "endless", "--type=json", '--patch=[{"op": "remove", "path": "/data/token"}]')
+    reader.replacing({"deployer": "endless", "shop": "default"}).follow("replace-token")
     # 403: the token is valid, but the user lacks the permission.
     assert {status_with_token(api, token, addresses[name]) for name in ("m1", "m2", "m3")} == {403}
     new_keys = encryption_keys_in_use(etcdctl, "m1")

@@ -14,6 +14,7 @@ from tests.cluster.expiry import expire_certificates
 from tests.cluster.hosts import run_parallel, start_times
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.manual.reader import Reader
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -48,6 +49,17 @@ def test_renewal_of_one_component_restarts_nothing(
     }
     assert run_parallel(lambda name: start_times(hosts[name]), hosts) == start_times_before
     assert_unchanged(assert_ok(run_playbook("renew_certificates", inventory=inventory)))
+
+
+def test_renewal_of_all_certificates_restarts_nothing(
+    reader: Reader, hosts: Mapping[str, Host], served_certificates: GetCertificates
+) -> None:
+    before, start_times_before = served_certificates(), run_parallel(lambda name: start_times(hosts[name]), hosts)
+    reader.follow("renew-now")
+    after = served_certificates()
+    assert [endpoint for endpoint in before if before[endpoint] == after[endpoint]] == []
+    assert run_parallel(lambda name: start_times(hosts[name]), hosts) == start_times_before
+    assert_unchanged(reader.follow("alert-renew"))
 
 
 def test_shorter_lifetime_renews_all_certificates(

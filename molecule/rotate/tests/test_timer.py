@@ -1,8 +1,12 @@
-"""Systemd timers on the control node renew the certificates, and wait for each other and for other runs."""
+"""Systemd timers on the control node renew the certificates, and wait for each other and for other runs.
+
+Each test continues from the state that the previous one left.
+"""
 
 from __future__ import annotations
 
 import json
+import re
 import ssl
 import time
 from collections.abc import Iterator, Mapping
@@ -15,11 +19,13 @@ from tests.cluster import control_node
 from tests.cluster.inventory import link_inventory
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.wait import wait_until
+from tests.manual.reader import blocks
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 SCHEDULE_COMMAND = f"{control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook --inventory={control_node.INVENTORY} quorate.kubernetes.schedule_renewal --become"
 REPORT_UNIT = "[Service]\nType=oneshot\nExecStart=/usr/bin/touch /run/reported\n"
+PASSPHRASE = "pki_archive_passphrase: passphrase of the team"
 SHORT_LIMIT_SECONDS = 90
 
 
@@ -39,10 +45,23 @@ def read_property(unit: str, name: str) -> str:
     return control_node.run_command(f"systemctl show --value --property={name} {unit}.service").strip()
 
 
+def test_checklist_for_production_ends_with_a_healthy_cluster_and_three_timers() -> None:
+    control_node.run_command(f"echo '{PASSPHRASE}' > {control_node.INVENTORY}/group_vars/all/keys.yml")
+    assert "The drill has passed." in control_node.type_blocks(blocks("production-backup"))
+    control_node.type_blocks(blocks("production-timers"))
+    output = control_node.type_blocks(blocks("production-check"))
+    assert "\nHEALTHY  " in output
+    timers = {line.split()[-2] for line in output.splitlines() if line.endswith(".service")}
+    assert timers == {"quorate-backup.timer", "quorate-drill.timer", "quorate-renew.timer"}
+
+
+def test_pages_of_the_timers_install_the_same_ones() -> None:
+    output = control_node.type_blocks(blocks("schedule-backup") + blocks("schedule-drill") + blocks("schedule-renewal"))
+    assert set(re.findall(r"changed=(\d+)", output)) == {"0"}
+
+
 def test_timers_that_start_together_outlast_a_run_of_another_control_node(inventory: Path, tmp_path: Path) -> None:
     units = ("quorate-backup", "quorate-renew")
-    for playbook in ("schedule_backup", "schedule_renewal"):
-        control_node.run_command(f"{SCHEDULE_COMMAND.replace('schedule_renewal', playbook)} -e pki_timer_check=false")
     for unit in units:
         control_node.run_command(
             f"sed -i '/^TimeoutStartSec/s/=.*/={SHORT_LIMIT_SECONDS}/' /etc/systemd/system/{unit}.service"
@@ -97,7 +116,7 @@ def test_timer_renews_certificates_and_reports_failures(addresses: Mapping[str, 
     control_node.run_command(f"mv {control_node.INVENTORY}/pki /srv/pki-backup")
     with pytest.raises(AssertionError, match=r"quorate-renew.service failed"):
         control_node.run_command("systemctl start quorate-renew.service")
-    assert "Nothing was changed" in control_node.run_command("journalctl --unit=quorate-renew --output=cat")
+    assert "Nothing was changed" in control_node.type_blocks(blocks("alert-renewal-timer"))
     control_node.run_command("test -e /run/reported")
 
     control_node.run_command(

@@ -12,6 +12,7 @@ from testinfra.host import Host
 
 from tests.cluster.hosts import host_state
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_after, run_playbook
+from tests.manual.reader import read_playbook
 
 pytestmark = pytest.mark.long
 
@@ -34,7 +35,7 @@ def test_cluster_is_complete_after_a_kill_at_each_task(inventory: Path, hosts: M
     assert_ok(run_playbook("site", inventory=inventory))
     expected = file_attributes(hosts[name])
     assert len(expected) > 100
-    assert_ok(run_playbook("reset", "--extra-vars=reset_confirmed=true reset_delete_data=true", inventory=inventory))
+    assert_ok(run_playbook(*read_playbook("uninstall"), "--extra-vars=reset_delete_data=true", inventory=inventory))
 
     tasks, run = 1, kill_playbook_after("site", inventory=inventory, tasks=1)
     while run.code == -signal.SIGKILL:

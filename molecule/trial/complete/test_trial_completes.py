@@ -2,6 +2,8 @@
 
 import shutil
 
+from tests.cluster.hosts import run_command
+from tests.cluster.objects import CONFIG_MAPS, create_config_map
 from tests.cluster.playbook import assert_ok, smoke_test_results
 from tests.cluster.trial import BEFORE, IN_TRIAL, NEW, OLD, UPGRADED
 
@@ -12,6 +14,18 @@ def test_preparation_and_preview_change_no_version(cluster, reader):
     assert set(smoke_test_results(reader.follow("before-upgrade"))) == {"passed"}
     reader.follow("trial-preview")
     assert cluster.read_versions() == BEFORE
+
+
+def test_restore_ends_a_trial_that_the_record_marks_as_rolled_back(cluster, reader, inventory, hosts, api):
+    reader.follow("trial-begin")
+    create_config_map(api, "in-the-trial")
+    for name in ("m2", "m3"):
+        run_command(hosts[name], "systemctl stop etcd && rm -r /var/lib/etcd/member")
+    record = inventory / "cluster_versions.txt"
+    record.write_text(record.read_text().replace(f"kubernetes_trial {NEW}", f"kubernetes_trial {NEW}+rolled-back"))
+    reader.follow("trial-restore")
+    assert cluster.read_versions() == BEFORE
+    assert api.request(f"{CONFIG_MAPS}/in-the-trial").status == 200
 
 
 def test_trial_begins_again(cluster, reader, inventory, trial_snapshot):
@@ -31,6 +45,16 @@ def test_failed_canary_stops_the_upgrade(cluster, reader):
     assert "FAILED" in smoke_test_results(run), run.last_lines
     nodes = cluster.read_nodes()
     assert (nodes["w1"], nodes["w2"]) == ((NEW, "cordoned"), (OLD, "schedulable"))
+
+
+def test_canary_is_accepted_without_its_annotation(cluster, reader, api, kubectl):
+    """Only in a preview. The annotation returns for the next test."""
+    value = api.get("/api/v1/nodes/w1")["metadata"]["annotations"]["quorate.io/canary"]
+    test_of_the_canary = "w1: it is the canary"
+    assert test_of_the_canary in assert_ok(cluster.play("upgrade", COMPLETE, "--check")).flat_output
+    reader.follow("accept-canary")
+    assert test_of_the_canary not in assert_ok(cluster.play("upgrade", COMPLETE, "--check")).flat_output
+    kubectl("annotate", "node", "w1", f"quorate.io/canary={value}")
 
 
 def test_next_run_tests_the_canary_again_and_finishes(cluster):

@@ -2,6 +2,7 @@
 
 from tests.cluster.notebook import IMAGE
 from tests.cluster.trial import NEW
+from tests.manual.reader import read_playbook
 
 
 def test_dropped_flag_and_pod_without_controller_are_refused(cluster, kubectl):
@@ -10,9 +11,16 @@ def test_dropped_flag_and_pod_without_controller_are_refused(cluster, kubectl):
     flags = {"concurrent-service-syncs": 2}
     try:
         run = cluster.play("upgrade", "--check", cluster_version=NEW, masters_controller_manager_flags=flags)
+        accept = [
+            word.replace("release:shop/web,pod:shop/debug", "pod:default/bare")
+            for word in read_playbook("accept-finding")
+        ]
+        accepted = cluster.play(*accept, "--check", cluster_version=NEW, masters_controller_manager_flags=flags)
     finally:
         kubectl("delete", "pod", "bare", "--now")
     assert run.code != 0, run.last_lines
     assert "ERROR [setting:concurrent-service-syncs]" in run.flat_output, run.last_lines
-    assert "[pod:default/bare]" in run.flat_output, run.last_lines
+    assert "ERROR [pod:default/bare]" in run.flat_output, run.last_lines
     assert "Could not be checked" not in run.flat_output, run.last_lines
+    assert "ERROR [setting:concurrent-service-syncs]" in accepted.flat_output, accepted.last_lines
+    assert "ERROR [pod:default/bare]" not in accepted.flat_output, accepted.last_lines

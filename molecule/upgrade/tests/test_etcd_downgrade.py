@@ -13,6 +13,7 @@ from tests.cluster.api import Api
 from tests.cluster.etcd import endpoint_status
 from tests.cluster.playbook import run_playbook
 from tests.cluster.probe import Probe
+from tests.manual.reader import read_playbook
 
 pytestmark = pytest.mark.long
 
@@ -28,7 +29,7 @@ def test_etcd_changes_its_version_without_lost_writes(
     extra = json.dumps({"cluster_version": versions.DEFAULT["kubernetes"], "cluster_versions": packages})
     probe = Probe(api=api, name="etcd-version")
     with probe:
-        run = run_playbook("upgrade", f"--extra-vars={extra}", inventory=inventory)
+        run = run_playbook(*read_playbook("upgrade-etcd"), f"--extra-vars={extra}", inventory=inventory)
     assert run.code == 0, run.last_lines
     found = {endpoint_status(etcdctl, name)["version"] for name in group_hosts("etcd")}
     assert found == {target}

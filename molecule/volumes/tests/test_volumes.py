@@ -223,6 +223,7 @@ def test_database_returns_on_another_node_after_its_own_is_lost(reader, database
         run_lab_command("kill", "w1")
     remove_worker(reader, "w1", "-e remove_abandon_volumes=true")
     wait_until("the end of the pods of w1", lambda: not kubectl("get", "pods", *ON_W1), within=180, every=2)
+    reader.follow("velero-restart")
     reader.type("kubectl rollout status deployment/velero --namespace=velero --timeout=5m")
     # The schedule goes on. Its backup lacks the volume, and the hook fails without a running pod.
     back_up(reader, phase="PartiallyFailed")

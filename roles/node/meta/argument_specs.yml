@@ -95,7 +95,7 @@ argument_specs:
       node_journald_config:
         description:
           - Settings of journald, as in the section C([Journal]) of C(journald.conf), such as C(SystemMaxUse) or C(MaxRetentionSec).
-          - A run does not restart journald. It reads them at the next boot, or after C(systemctl restart systemd-journald).
+          - A run does not restart journald. It reads them at the next boot, or when you restart it.
         type: dict
         default: {}
       node_keep_swap:

@@ -216,7 +216,7 @@ def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path):
     side.run("check_bundle")
 
     subprocess.run(["tar", "-xf", "bundle.tar", "bundle/images"], cwd=tmp_path, check=True)
-    (push,) = [block.text for block in pages.blocks(PAGE) if block.text.startswith("skopeo sync")]
+    (push,) = [block.text for block in pages.to_run(PAGE, "fill-registry")]
     with run_empty_registry(tmp_path / "registry") as address:
         subprocess.run(
             [*push.replace("registry.example.com", address).split(), "--dest-tls-verify=false"],

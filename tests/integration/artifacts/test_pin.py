@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -24,6 +25,7 @@ from tests import sigstore, web_server
 from tests.cluster import registry
 from tests.cluster.upstream import GITHUB, IMAGES, KUBERNETES, Upstream, archive, sha256
 from tests.gate import digests
+from tests.manual.reader import blocks, read_playbook
 
 ROOT = Path(__file__).resolve().parents[3]
 MINOR = _component_table.KUBERNETES[-1]
@@ -481,18 +483,25 @@ def test_command_of_the_refusal_lets_the_run_go_on(servers, gpg, checkout):
     assert f"flannel {VERSIONS['flannel']}: no checksum is published" in output
     assert len(checkout.pins()) == 1 + 2 * (6 + 1 + 1)
     assert len(checkout.fetch("kubernetes", "runc", "flannel")) == 8
-    done = subprocess.run(
-        ["sha256sum", "--check", "--ignore-missing", checkout.file],
-        cwd=checkout.folder / "cache/unlisted",
-        capture_output=True,
-        check=True,
-    )
+    (checkout.folder / "cache/unlisted").rename(checkout.folder / "artifacts")
+    [check] = blocks("check-artifacts")
+    done = subprocess.run(["sh", "-c", check.text], cwd=checkout.folder, capture_output=True, check=True)
     assert done.stdout.count(b": OK") == 8
     # This checkout was outdated. The next run keeps the lines of both.
     newer = _revision.advance(f"{older}{'b' * 64}  etcd/3.6.1/amd64/etcd\n")
     merged = _revision.update(_revision.PINS, ours=checkout.file.read_text(), theirs=newer)
     assert _pins.parse_lock(merged, "") == {**checkout.pins(), "etcd/3.6.1/amd64/etcd": "b" * 64}
     assert _revision.parse_revision(checkout.file.read_text()) == _revision.parse_revision(older)
+
+
+@pytest.mark.long
+def test_command_of_the_manual_pins_the_named_versions(servers, gpg, checkout):
+    servers.sign_runc(gpg)
+    playbook, option, example = read_playbook("pin")
+    versions = re.sub(r"(\w+)=[\d.]+", lambda found: f"{found[1]}={VERSIONS[found[1]]}", example)
+    code, output = checkout.run("-i", "inventory/hosts.yml", f"quorate.kubernetes.{playbook}", option, versions)
+    assert code == 0, output
+    assert {**expected("kubernetes", "kubelet"), **expected("runc", "runc")}.items() < checkout.pins().items()
 
 
 @pytest.mark.long

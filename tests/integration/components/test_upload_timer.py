@@ -14,6 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client
 from tests.cluster.registry import ADDRESS as MACHINE
 from tests.cluster.ssh import pipe_file
 from tests.integration.etcd.harness import NEWER, binaries
+from tests.manual.reader import blocks
 from tests.s3_server import create_key, s3_server
 
 from .harness import ADDRESS, HOST_FACTS, ROOT
@@ -88,8 +89,8 @@ def member(host, key):
 
 def save_and_upload(member):
     """Return the name of the new snapshot, and the state of the unit that uploads it."""
-    member.ssh("sleep 1; systemctl reset-failed; systemctl start etcd-snapshot")
-    member.ssh("systemctl restart etcd-upload", check=False)
+    member.ssh("sleep 1; systemctl reset-failed")
+    member.ssh(blocks("first-upload")[0].text, check=False)
     return member.ssh(f"ls {SNAPSHOTS}").split()[-1], member.unit("etcd-upload", "ActiveState")[0]
 
 

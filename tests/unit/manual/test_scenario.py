@@ -1,12 +1,10 @@
-"""The scenario manual uses all marked blocks, and notices output that has changed."""
+"""The scenario manual notices output that has changed."""
 
 from __future__ import annotations
 
-import re
-
 import pytest
 
-from tests.manual import output, pages, reader
+from tests.manual import output, reader
 
 REAL = """\
 TASK [Print the summary] ***
@@ -18,31 +16,6 @@ ok: [m1]
 
 PLAY RECAP ***
 """
-
-
-@pytest.mark.parametrize(
-    ("kind", "call"), [("run", r"follow\(|blocks\(|read_playbook\(|to_run\(.*, "), ("output", r"sees\(")]
-)
-def test_markers_are_those_that_tests_use(kind, call):
-    patterns = (
-        "molecule/*/*/*.py",
-        "tests/integration/**/*.py",
-        "tests/catalog/*.py",
-        "tests/cluster/*.py",
-        "tests/vault.py",
-    )
-    sources = [path for pattern in patterns for path in pages.ROOT.glob(pattern)]
-    used = {
-        name for path in sources for name in re.findall(rf'\b(?:{call})"([\w-]+)"', path.read_text(encoding="utf-8"))
-    }
-    marked = {
-        (getattr(block, kind), page)
-        for page in pages.for_users()
-        for block in pages.blocks(page)
-        if getattr(block, kind)
-    }
-    assert {name for name, _page in marked} == used
-    assert kind == "output" or len(marked) == len(used), "the blocks of one task must be on one page"
 
 
 @pytest.mark.parametrize(
