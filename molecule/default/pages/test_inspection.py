@@ -20,7 +20,7 @@ def test_playbook_by_its_full_name_changes_nothing(reader):
 def test_stopped_kubelet_is_named_and_site_repairs_it(reader, hosts, api):
     run_command(hosts["w1"], "systemctl stop kubelet")
     try:
-        assert "site --limit w1" in reader.follow("troubleshoot", fails=True).flat_output
+        assert "kubelet is stopped on w1" in reader.follow("troubleshoot", fails=True).flat_output
         assert reader.follow("status-script", fails=True).output == "false\n"
     finally:
         reader.follow("repair-node")

@@ -140,6 +140,7 @@ class ControlNode:
                 ".snapshots/.gitignore",
                 "snapshots/.gitignore",
                 "anna.kubeconfig",
+                "hosts_in_maintenance.txt",
             )
         ]
         excluded = (*written, self.folder / "surveyed/report.md", self.folder / "host", self.folder / "ansible")
@@ -207,6 +208,7 @@ def host_facts(**others: Any) -> dict[str, Any]:
 
 ARGUMENTS = (
     *("-e", "remove_hosts=w2"),
+    *("-e", "maintenance_take_out=w2"),
     *("-e", "reset_confirmed=true"),
     *("-e", "restore_snapshot=none.db"),
     *("-e", "pki_user=anna", "-e", "pki_user_namespace=default"),
