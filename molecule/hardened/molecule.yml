@@ -1,5 +1,6 @@
 ---
 # A worker with Ubuntu 24.04, which OpenSCAP has hardened for CIS level 2, and which runs fapolicyd. The master is a container.
+# At the end, the worker becomes the master of another cluster.
 # QUORATE_TEST_VERSION is set only for the playbooks that Molecule runs, so converge creates the old version, and the tests upgrade it.
 scenario:
   name: hardened
@@ -10,6 +11,7 @@ scenario:
     - idempotence
     - verify tests
     - verify ../shared/secrets
+    - verify master
     - destroy
 ansible:
   env:
