@@ -19,10 +19,16 @@ def list_rows() -> list[str]:
     rows = []
     for block in list_shell_blocks():
         if block.not_run:
-            path = os.path.relpath(block.page, pages.DOCS)
-            link = f"[{block.heading}]({path}#{pages.anchor(block.heading)})"
-            rows.append(f"| {link} | {block.not_run} |")
+            rows.append(f"| {name_section(block)} | {block.not_run} |")
     return list(dict.fromkeys(rows))
+
+
+def name_section(block: pages.Block) -> str:
+    # The documentation site lacks this page.
+    if block.page == pages.ROOT / "README.md":
+        return f"README: {block.heading}"
+    path = os.path.relpath(block.page, pages.DOCS)
+    return f"[{block.heading}]({path}#{pages.anchor(block.heading)})"
 
 
 def with_numbers(text: str) -> str:

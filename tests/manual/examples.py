@@ -220,9 +220,11 @@ def _add_groups(page: Path, files: dict[str, str]) -> str:
 
 
 def _brought(text: str) -> list[str]:
-    """Manifests and Helm values that the variables name by their file, and that the reader brings."""
+    """Manifests, Helm values and templates that the variables name by their file, and that the reader brings."""
     lists = re.findall(r"^(?:addons\w*_| +| +values_)files: \[(.*)\]", text, re.MULTILINE)
-    return [f"inventory/{name}" for name in re.findall(r"\w[\w/-]*\.ya?ml", " ".join(lists))]
+    names = re.findall(r"\w[\w/-]*\.ya?ml", " ".join(lists))
+    templates = re.findall(r"inventory_dir \}\}/([\w/-]+\.j2)", text)
+    return [f"inventory/{name}" for name in names + templates]
 
 
 def _local_charts(text: str) -> list[str]:
