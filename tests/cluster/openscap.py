@@ -26,9 +26,10 @@ def remediate(host: Host, rules: Iterable[str]) -> None:
     _evaluate(host, SCAN.text.replace(" eval ", f" eval --remediate {options} "))
 
 
-def list_explained_rules() -> set[str]:
-    """The rules that the page for auditors lists as failing on a node."""
-    return set(re.findall(r"(?m)^\| `(\w+)` \|", SCAN.page.read_text(encoding="utf-8")))
+def list_explained_rules(group: str) -> set[str]:
+    """The rules that the page for auditors lists as failing on the hosts of a group."""
+    rows = re.findall(r"(?m)^\| `(\w+)` \| ([\w, ]+) \|", SCAN.page.read_text(encoding="utf-8"))
+    return {rule for rule, groups in rows if group in groups.split(", ")}
 
 
 def list_new_failures(before: dict[str, str], after: dict[str, str]) -> set[str]:

@@ -33,7 +33,7 @@ def test_master_is_built_and_stays_hardened(of_master, hosts, fresh_state_file):
     assert_ok(run_playbook("site", inventory=of_master))
     assert is_ready(connect(of_master / "admin.kubeconfig").get("/api/v1/nodes/w1"))
     before = json.loads(fresh_state_file.read_text())
-    assert openscap.list_new_failures(before, openscap.scan(hosts["w1"])) == openscap.list_explained_rules()
+    assert openscap.list_new_failures(before, openscap.scan(hosts["w1"])) == openscap.list_explained_rules("masters")
 
 
 def test_site_repairs_a_node_on_which_a_remediation_starts_nftables(of_master, hosts):

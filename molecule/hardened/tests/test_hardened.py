@@ -41,7 +41,7 @@ def test_smoke_test_passes(inventory):
 def test_page_explains_each_rule_that_fails_on_a_node(hosts, fresh_state_file):
     """With a pod, because its files count too."""
     before = json.loads(fresh_state_file.read_text())
-    assert openscap.list_new_failures(before, openscap.scan(hosts["w1"])) == openscap.list_explained_rules()
+    assert openscap.list_new_failures(before, openscap.scan(hosts["w1"])) == openscap.list_explained_rules("workers")
 
 
 def test_status_names_a_second_hardening_and_site_repairs_it(inventory, hosts, tmp_path):
