@@ -16,10 +16,7 @@ def list_shell_blocks() -> list[pages.Block]:
 
 def list_rows() -> list[str]:
     """One row for each section and reason."""
-    rows = []
-    for block in list_shell_blocks():
-        if block.not_run:
-            rows.append(f"| {name_section(block)} | {block.not_run} |")
+    rows = (f"| {name_section(block)} | {block.not_run} |" for block in list_shell_blocks() if block.not_run)
     return list(dict.fromkeys(rows))
 
 
