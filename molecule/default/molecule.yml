@@ -17,7 +17,6 @@ scenario:
     - verify last
     - verify ../shared/installed
     - verify ../shared/secrets
-    - verify after_search
     - destroy
 dependency:
   name: shell

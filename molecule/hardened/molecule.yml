@@ -10,8 +10,8 @@ scenario:
     - converge
     - idempotence
     - verify tests
-    - verify ../shared/secrets
     - verify master
+    - verify ../shared/secrets
     - destroy
 ansible:
   env:

@@ -17,9 +17,10 @@ from tests.manual.reader import blocks
 
 
 @pytest.fixture(scope="module")
-def of_master(inventory, addresses, tmp_path_factory):
+def of_master(inventory, addresses, final_inventory):
     """Its inventory has the settings of the manual for slow machines, because the processor is emulated."""
-    folder, address = tmp_path_factory.mktemp("inventory"), addresses["w1"]
+    folder, address = final_inventory, addresses["w1"]
+    folder.mkdir()
     for name in ("group_vars", "host_vars"):
         (folder / name).symlink_to(inventory / name)
     settings = {name: value for block in blocks("slow-machines") for name, value in yaml.safe_load(block.text).items()}
