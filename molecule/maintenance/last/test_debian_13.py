@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import dataclasses
-
 import pytest
 
 from tests.cluster.hosts import run_command
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook, smoke_test_results
 from tests.cluster.power import shut_down
-from tests.manual.reader import blocks
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -20,16 +17,15 @@ ANSWERS = 'APT::Get::Assume-Yes "true"; DPkg::Options { "--force-confdef"; "--fo
 
 @pytest.mark.parametrize("name", ["w1", "m1"])
 def test_host_keeps_its_node_and_the_volume_its_data(name, hosts, api, reader, notebook):
-    reader = dataclasses.replace(reader, real={**reader.real, "w2": name})
+    reader = reader.replacing({"w2": name, "apt-get ": "DEBIAN_FRONTEND=noninteractive apt-get "})
     before = api.get(f"/api/v1/nodes/{name}")
     assert before["status"]["nodeInfo"]["osImage"].startswith("Debian GNU/Linux 12")
     notebook.write(f"before-{name}")
     lines = notebook.read()
 
     reader.follow("debian-take-out")
-    [packages] = blocks("debian-packages")
     run_command(hosts[name], "echo %s > /etc/apt/apt.conf.d/answers", ANSWERS)
-    run_command(hosts[name], "DEBIAN_FRONTEND=noninteractive sh -e -c %s </dev/null", packages.text)
+    reader.follow_on(hosts[name], "debian-packages")
     shut_down(hosts[name], name)
     run_lab_command("start", name)
     reader.follow("debian-bring-back")
