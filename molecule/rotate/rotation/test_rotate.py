@@ -134,8 +134,8 @@ def test_nothing_uses_the_old_cas(
         (name, path)
         for name, host_files in files.items()
         for path, entry in host_files.items()
-        # The database of etcd still contains old values.
-        if not path.startswith("/var/lib/etcd/")
+        # The database of etcd and its snapshots still contain old values.
+        if not path.startswith(("/var/lib/etcd/", "/var/lib/quorate/snapshots/"))
         for pem in entry["certificates"]
         if openssl.issuer(pem) in old_subjects or openssl.read_certificate(pem).subject in old_subjects
     }
