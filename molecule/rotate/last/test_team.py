@@ -162,7 +162,7 @@ def test_lock_works_without_etcd_and_the_api_and_ends_with_a_killed_run(anna, be
     for name in MASTERS:
         run_command(hosts[name], "systemctl kill --signal=STOP etcd kube-apiserver")
     try:
-        assert "site.yml of anna" in bert.run("renew_certificates").flat_output
+        assert "site.yml of anna" in bert.run("renew_certificates", cluster_lock_timeout=0).flat_output
         kill_process_tree(anna.process.pid)
         # A claim that nobody releases would stay for at least 50 s.
         wait_until("the release", lambda: claimed(hosts) == [], within=40)
