@@ -294,7 +294,8 @@ def test_backups_go_on_in_new_storage_without_the_old_files(anna, bucket):
 def test_backups_move_to_another_bucket_with_their_files(reader, anna, bucket):
     settings = bucket["cluster_remote_settings"]
     remotes = {f"RCLONE_CONFIG_{name}_{key}".upper(): settings[key] for name in ("old", "new") for key in settings}
-    reader.environment.update(remotes)
+    # Debian's rclone cannot start if the machine has set this variable.
+    reader.environment.update(remotes, AWS_CA_BUNDLE="")
     assert_ok(anna.use({**bucket, "cluster_remote": "backups/new"}).run("backup"))
     real = {"example-backups/production": "backups/new", "other-backups/production": "other-backups/lab"}
     reader.replacing(real).follow("copy-bucket")
