@@ -134,11 +134,20 @@ def installed(site: Site, upstream: Upstream) -> Run:
 
 @pytest.mark.usefixtures("installed")
 def test_control_node_downloads_through_the_proxy_of_its_shell(
-    reader: Reader, site: Site, upstream: Upstream, hosts: Mapping[str, Host], tmp_path: Path
+    reader: Reader,
+    site: Site,
+    upstream: Upstream,
+    hosts: Mapping[str, Host],
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """The cache is empty, and a host has lost a binary."""
     run_command(hosts["m1"], "rm /opt/quorate/cri_tools/*/crictl")
-    reader.environment.update(SSL_CERT_FILE=str(upstream.certificate), no_proxy="", https_proxy="")
+    # Variables in lower case would win over those of the page.
+    del reader.environment["no_proxy"]
+    for name in ("https_proxy", "no_proxy"):
+        monkeypatch.delenv(name, raising=False)
+    monkeypatch.setenv("SSL_CERT_FILE", str(upstream.certificate))
     before = len(upstream.requests)
     real = {"http://proxy.example.com:3128": upstream.url, "192.0.2.": "192.168.77."}
     reader.replacing(real).with_variables(**{**site.variables, "artifacts_cache": str(tmp_path)}).follow("proxy")
