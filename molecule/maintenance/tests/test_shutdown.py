@@ -108,7 +108,9 @@ def obstacles(api, kubectl, workload_image, tmp_path):
 
 
 @pytest.mark.usefixtures("obstacles")
-def test_applications_return_or_status_names_what_blocks_them(api, hosts, group_hosts, inventory, workload, reader):
+def test_applications_return_or_status_names_what_blocks_them(
+    api, kubectl, hosts, group_hosts, inventory, workload, reader
+):
     shut_down_and_start(api, hosts, group_hosts)
     wait_until_empty("the connections between all pods", workload.connection_problems, within=300, every=3)
     assert list_ready_pods(api) == []
@@ -123,6 +125,9 @@ def test_applications_return_or_status_names_what_blocks_them(api, hosts, group_
 
     reader.follow("start-webhook")
     assert len(list_ready_pods(api)) == 1
+    # The page asks for a working webhook, and kube-proxy learns of its pod a moment later.
+    dry_run = ("run", "trial", f"--namespace={NAMESPACE}", f"--image={workload.image}", "--dry-run=server")
+    wait_until("the admission of a pod", lambda: kubectl(*dry_run), within=60)
     reader.follow("create-pod-again")
     wait_until("the pod without a controller", lambda: BARE_POD in list_ready_pods(api), within=120)
     assert_ok(run_playbook("status", "--extra-vars=status_wait=300", inventory=inventory))
