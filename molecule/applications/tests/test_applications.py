@@ -189,6 +189,7 @@ def test_single_objects_return(reader, guestbook):
 def test_released_volume_is_deleted_with_its_data_on_request(reader, api, hosts, kubectl):
     notebook = Notebook(api, kubectl)
     notebook.deploy()
+    notebook.write("a-line")
     [volume] = [one for one in api.get(VOLUMES)["items"] if one["spec"]["claimRef"]["namespace"] == "default"]
     name, path = volume["metadata"]["name"], volume["spec"]["local"]["path"]
     reader.type(f"kubectl delete statefulset/notebook pvc/{volume['spec']['claimRef']['name']}")
