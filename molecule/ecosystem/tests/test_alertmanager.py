@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import http.server
 import json
 import shutil
@@ -50,7 +49,7 @@ def admin(reader, receiver):
         "https://hooks.example.com": f"http://127.0.0.1:{receiver.server_port}",
         "localhost:9093": f"127.0.0.1:{free_port()}",
     }
-    return dataclasses.replace(reader, real=real)
+    return reader.replacing(real)
 
 
 @pytest.fixture(scope="module")

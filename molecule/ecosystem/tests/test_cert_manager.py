@@ -142,7 +142,7 @@ def first_expiry(guestbook):
 @pytest.mark.usefixtures("first_expiry")
 def test_one_run_gives_the_guestbook_a_certificate(reader, pebble):
     reader.write("pebble.crt", pebble.root_ca)
-    visitor = dataclasses.replace(reader, real={"curl ": f"curl --cacert pebble.crt --resolve {NAME}:443:{NODE} "})
+    visitor = reader.replacing({"curl ": f"curl --cacert pebble.crt --resolve {NAME}:443:{NODE} "})
     output = visitor.follow("acme-check").output
     assert f"Hello {MACHINE}, " in output
     assert re.fullmatch(r"[\d-]+T[\d:]+Z", output.splitlines()[-1])

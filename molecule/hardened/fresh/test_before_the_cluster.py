@@ -10,7 +10,6 @@ from tests.cluster import openscap
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_unchanged, run_playbook
 from tests.cluster.ssh import ssh_command
-from tests.manual.reader import blocks
 
 # Rules that get in the way of clusters. The scenario proves little unless the host has them.
 OBSTACLES = (
@@ -53,10 +52,9 @@ def test_root_cannot_log_in_at_the_port_of_the_inventory(addresses, variables):
     assert "Permission denied" in login.stderr
 
 
-def test_fapolicyd_is_refused_until_it_has_rules_for_the_cluster(inventory, hosts):
+def test_fapolicyd_is_refused_until_it_has_rules_for_the_cluster(reader, inventory, hosts):
     run_command(hosts["w1"], "sh -ec %s", START_FAPOLICYD)
     run = assert_unchanged(run_playbook("site", inventory=inventory))
     assert run.code != 0
     assert "w1: Its fapolicyd has no rule that lets the programs in /opt/quorate and" in run.flat_output
-    [block] = blocks("fapolicyd-rules")
-    run_command(hosts["w1"], "bash -ec %s", block.text)
+    reader.follow_on(hosts["w1"], "fapolicyd-rules")

@@ -5,7 +5,6 @@ The last one destroys all machines, so the other tests of the scenario find empt
 
 from __future__ import annotations
 
-import dataclasses
 import json
 import os
 import shlex
@@ -96,7 +95,7 @@ def test_add(reader, offer, addresses):
 def test_replace_with_another_address(reader, offer, addresses, etcdctl, name, host):
     before = list_working_nodes()
     offer(name, host=host)
-    dataclasses.replace(reader, real={**reader.real, "w2": name}).follow("terraform-replace")
+    reader.replacing({"w2": name}).follow("terraform-replace")
     assert list_working_nodes() == {**before, name: addresses[host]}
     assert member_roles(etcdctl, "m1") == all_voters(MASTERS)
     findings = json.loads((WORK / "inventory/status/status.json").read_text(encoding="utf-8"))["findings"]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import dataclasses
 import json
 import re
 import shlex
@@ -72,13 +71,13 @@ def list_backups_of_database(reader):
 
 
 def restore_volume(reader, backup):
-    output = dataclasses.replace(reader, real={"velero-daily-20270101020000": backup}).follow("velero-restore").output
+    output = reader.replacing({"velero-daily-20270101020000": backup}).follow("velero-restore").output
     assert "with status: Completed." in output
 
 
 def move_volume(reader, real):
     """The steps share their variables, so they run in one shell."""
-    mover = dataclasses.replace(reader, real=real)
+    mover = reader.replacing(real)
     mover.type("".join(mover.text(block) for block in blocks("volume-move")))
 
 
@@ -190,7 +189,7 @@ def test_volumes_move_to_a_larger_disk(reader, database, login):
     """A directory stands for the disk."""
     database.create_table()
     with database.writing():
-        mover = dataclasses.replace(reader, real={"ssh root@192.0.2.22": login["w2"]})
+        mover = reader.replacing({"ssh root@192.0.2.22": login["w2"]})
         copy, bring_back = blocks("larger-disk")
         reader.type(f"{login['w2']} 'mkdir /mnt/new'")
         assert mover.do(copy).output.endswith("copied\n")
