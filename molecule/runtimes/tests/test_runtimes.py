@@ -21,6 +21,7 @@ from tests.cluster.registry import run_registry
 from tests.cluster.ssh import pipe_file
 from tests.cluster.wait import wait_until_empty
 from tests.cluster.workload import NAMESPACE, PODS, PORTS, Workload, image_name
+from tests.manual.reader import Reader
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -171,6 +172,12 @@ def test_kubectl_reads_logs_and_runs_commands(workload: Workload, kubectl: Calla
         assert "Started HTTP server" in kubectl("logs", f"--namespace={NAMESPACE}", pod.name), pod.node
         output = kubectl("exec", f"--namespace={NAMESPACE}", pod.name, "--", "/agnhost", "--help")
         assert "Usage:" in output, pod.node
+
+
+@pytest.mark.usefixtures("changed")
+def test_crictl_of_crio_lists_the_containers(reader: Reader, workload: Workload, hosts: Mapping[str, Host]) -> None:
+    [pod] = [pod for pod in workload.pods() if pod.node == "w1"]
+    assert pod.name in reader.follow_on(hosts["w1"], "crictl")
 
 
 @pytest.mark.usefixtures("changed")
