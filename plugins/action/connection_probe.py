@@ -37,6 +37,8 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 RETRY_SECONDS = {_answers.PORTS: 15, _answers.NETWORK: 40}
 """For how long a host repeats failed attempts. On a slow machine, flanneld takes a while to learn of a new node."""
+BACKOFF_SECONDS = 130
+"""After an outage of the API, a running flanneld may pause for 60 s twice: before it watches Nodes, and before it lists them."""
 LISTEN_SECONDS = 300
 """After a kill, the listeners end by themselves. They get one more second for each host that takes part."""
 ANSWER_SECONDS = 300
@@ -104,14 +106,14 @@ class ActionModule(_host_action.HostAction):
         if not port_paths and not pod_paths:
             return answers
 
+        seconds = self._choose_retry_seconds()
         options = {
             "targets": [{"address": path.address, "port": path.port} for path in port_paths],
             "pod_targets": [{"address": path.address, "port": path.port} for path in pod_paths],
             "cni_directories": self._list_cni_directories() if self._is_new else [],
-            # These come one after the other, when the new hosts have already waited for the network.
-            "seconds": 0 if self._host in self._plan.outside else RETRY_SECONDS[self._stage],
+            "seconds": seconds,
         }
-        attempts: Attempts = self._ask("connect", options, Attempts, seconds=ANSWER_SECONDS + len(port_paths))
+        attempts: Attempts = self._ask("connect", options, Attempts, seconds=ANSWER_SECONDS + seconds + len(port_paths))
         _check_attempts(attempts, ports=len(port_paths), pods=len(pod_paths))
         failures = [
             Failure(path, outcome) for path, outcome in zip(port_paths, attempts["ports"]) if outcome != _tcp.OPEN
@@ -125,6 +127,15 @@ class ActionModule(_host_action.HostAction):
             pod_versions=tuple({get_ip_version(path.address) for path in pod_paths}),
             pod_problem=attempts["pod_problem"],
         )
+
+    def _choose_retry_seconds(self) -> int:
+        if self._host in self._plan.outside:
+            # These come one after the other, when the new hosts have already waited for the network.
+            return 0
+        has_running_hosts = any(name not in self._plan.new for name in self._plan.peers)
+        if self._stage == _answers.NETWORK and has_running_hosts:
+            return BACKOFF_SECONDS
+        return RETRY_SECONDS[self._stage]
 
     def _end(self, answers: Answers) -> Answers:
         is_suspect = bool(answers.failures) or any(map(self._has_failed_here, self._plan.peers[self._host]))

@@ -42,18 +42,31 @@ def connect(
     deadline = time.monotonic() + seconds
     # flanneld is ready before it has added the routes. Without one, packets would leave through the default gateway.
     _host.wait_until(lambda: all(_find_links(pods)), timeout=seconds, poll=PAUSE_SECONDS / 4)
-    try_pods = functools.partial(_repeat, pods, deadline=deadline, in_pod_network=True)
-    outcomes = None
+    attempts = None
     pod_problem = ""
     if pods and cni_directories:
         try:
             with _probe_pod.create(cni_directories) as namespace:
-                outcomes = _network.call_in_namespace(namespace, try_pods)
+                attempts = _connect_from_pod(namespace, pods, deadline=deadline)
         except _host.HostError as error:
             pod_problem = str(error)
-    if outcomes is None:
-        outcomes = try_pods()
-    return {"ports": port_outcomes, "pods": _explain(pods, outcomes), "pod_problem": pod_problem}
+    if attempts is None:
+        attempts = _explain(pods, _repeat(pods, deadline=deadline, in_pod_network=True))
+    return {"ports": port_outcomes, "pods": attempts, "pod_problem": pod_problem}
+
+
+def _connect_from_pod(namespace: str, targets: Sequence[Target], *, deadline: float) -> list[PodAttempt]:
+    try_all = functools.partial(_repeat, targets, deadline=deadline, in_pod_network=True)
+    attempts = _explain(targets, _network.call_in_namespace(namespace, try_all))
+
+    # If only the host has got an answer, the network may have begun to work after the last attempt of the pod.
+    silent = [index for index, attempt in enumerate(attempts) if attempt["outcome"] == _tcp.SILENT]
+    late = [index for index in silent if attempts[index]["from_host"] != _tcp.SILENT]
+    if late:
+        try_late = functools.partial(_try_once, [targets[index] for index in late], further_ports=[CLOSED_PORT])
+        for index, outcome in zip(late, _network.call_in_namespace(namespace, try_late)):
+            attempts[index]["outcome"] = outcome
+    return attempts
 
 
 def _repeat(targets: Sequence[Target], *, deadline: float, in_pod_network: bool) -> list[str]:

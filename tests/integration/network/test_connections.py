@@ -120,6 +120,22 @@ def test_node_that_does_not_forward_is_named(vxlan, verdict):
         assert vxlan.try_pods() == ["Packets of the pod network are not forwarded on new."]
 
 
+def test_network_that_begins_to_work_when_the_host_tries_is_no_fault(vxlan):
+    rules = f"""
+    table ip late {{
+        set tried {{ type ipv4_addr; flags dynamic; }}
+        chain of_host {{ type filter hook output priority 0; tcp dport {KUBELET} add @tried {{ ip daddr }}; }}
+        chain of_pod {{ type filter hook forward priority 0; tcp dport {{ 9, {KUBELET} }} ip daddr != @tried drop; }}
+    }}
+    """
+    vxlan.new.run(f"nft '{rules}'")
+    try:
+        assert vxlan.try_pods() == []
+        assert "elements" in vxlan.new.run("nft list set ip late tried")
+    finally:
+        vxlan.new.run("nft delete table ip late")
+
+
 def test_policy_of_the_other_iptables_is_named(vxlan):
     if not vxlan.new.run("test -e /proc/net/ip_tables_names && command -v iptables-legacy", check=False):
         pytest.skip("the machine has no legacy iptables")

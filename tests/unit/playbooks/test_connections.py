@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host._tcp import SILENT
 from tests.bench.played.cluster import Cluster
 from tests.bench.played.connections import VXLAN
 
@@ -60,6 +61,21 @@ def test_limit_does_not_hide_a_worker_and_a_dead_one_is_not_blamed(built, tmp_pa
     cluster.change("w0010", blocks=[])
     run = cluster.playbook("site", f"--limit={new}").ok()
     assert "when you have repaired w0001" in run.output
+    assert not cluster.host(new).state["unchecked"]
+
+
+@pytest.mark.long
+def test_new_worker_waits_for_peers_whose_flanneld_backs_off(built, tmp_path):
+    cluster = built.copy(tmp_path)
+    [new] = cluster.add_workers(1)
+
+    def answer_after_two_minutes(name, module, given, answer):
+        if (name, module, given.get("step")) == (new, "connection_probe", "connect") and given["seconds"] <= 120:
+            for attempt in answer["answer"]["pods"]:
+                attempt.update(outcome=SILENT, from_host=SILENT)
+
+    cluster.watch = answer_after_two_minutes
+    cluster.playbook("site", f"--limit={new}").ok()
     assert not cluster.host(new).state["unchecked"]
 
 
