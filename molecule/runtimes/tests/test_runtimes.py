@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 import json
+import time
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
@@ -51,6 +52,18 @@ spec:
   terminationGracePeriodSeconds: 0
   containers: [{{name: pause, image: IMAGE, imagePullPolicy: Never, args: [pause]}}]
 """
+
+
+# With cgroup v1, the first container of a pod ends up in the pod's slice of the hierarchy "devices", and not in its own scope.
+# Docker then finds no process of it after a restart, as docs/runtime.md says. This moves it back. It does nothing with cgroup v2.
+RETURN_TO_SCOPE = """\
+for pid in $(pgrep --exact pause); do
+    scope=$(sed --quiet 's/^[0-9]*:name=systemd://p' /proc/$pid/cgroup)
+    [ -z "$scope" ] || echo $pid >/sys/fs/cgroup/devices$scope/cgroup.procs
+done
+"""
+# kubelet asks the runtime for its containers once a second. Until it has replaced a lost one, the API shows the old state.
+SECONDS_TO_NOTICE = 10
 
 
 def services(host: Host) -> dict[str, bool]:
@@ -183,8 +196,10 @@ def test_crictl_of_crio_lists_the_containers(reader: Reader, workload: Workload,
 @pytest.mark.usefixtures("changed")
 def test_pods_survive_a_restart_of_the_runtime(workload: Workload, hosts: Mapping[str, Host]) -> None:
     before = workload.pods()
+    hosts["w2"].check_output(RETURN_TO_SCOPE)
     for name, units in {"m1": "containerd", "w1": "crio", "w2": "docker cri-dockerd"}.items():
         hosts[name].check_output(f"systemctl restart {units}")
+    time.sleep(SECONDS_TO_NOTICE)
     workload.wait_until_ready(within=60)
     wait_until_empty("connections between all pods", workload.connection_problems, within=60)
     assert sorted(pod.started for pod in workload.pods()) == sorted(pod.started for pod in before)
