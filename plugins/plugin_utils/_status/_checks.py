@@ -61,6 +61,12 @@ CHECKS = (
         "hosts", "Can each host be observed?", _hosts.check_observed, "Start the host, or repair SSH and Python on it."
     ),
     Check(
+        "wiped_hosts",
+        "Does each node and etcd member still have its installation?",
+        _hosts.check_wiped,
+        "Run `site`, which builds the host again.",
+    ),
+    Check(
         "addresses",
         "Does each host have the address that its components are set up for?",
         _addresses.check_addresses,

@@ -113,6 +113,28 @@ def _find_affected_categories(facts: ClusterFacts, name: str) -> tuple[str, ...]
     return tuple(categories)
 
 
+def check_wiped(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report hosts that have lost all components, while the cluster still counts on them."""
+    known = {*facts.api.nodes, *(member.name for member in facts.etcd.members)} - facts.get_broken_hosts()
+    empty = [name for name, host in facts.hosts.items() if name in known and not host.problem and not host.units]
+    wiped = [(_find_affected_categories(facts, name), name) for name in empty]
+    for categories, names in group_hosts(wiped).items():
+        # A host of kubeadm has no component of the collection either, but works.
+        if not categories:
+            continue
+        what = f"{show_hosts(names)} {conjugate_be(names)} in the cluster, but nothing is installed there"
+        if ETCD in categories:
+            what += describe_fault_tolerance(facts)
+        what += ". After the loss of a disk, site builds the host again"
+        if ETCD in categories:
+            what += ", and replaces its etcd member"
+        also = categories[1:]
+        # A node stays Ready for a while without its kubelet.
+        if NODES not in categories and not facts.api.nodes.keys().isdisjoint(names):
+            also += (NODES,)
+        yield StatusFinding(BROKEN, categories[0], what, format_playbook(facts, "site"), names, also=also)
+
+
 def check_runtime_data(facts: ClusterFacts) -> Iterator[StatusFinding]:
     for name, host in facts.hosts.items():
         for component, line in host.runtime_damage.items():

@@ -11,8 +11,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
+    ETCD,
     INVENTORY,
     KEYS,
+    NODES,
     WARNING,
     StatusFinding,
     conjugate_be,
@@ -42,7 +44,9 @@ def check_inventory(facts: ClusterFacts) -> Iterator[StatusFinding]:
 
 def _check_installed(facts: ClusterFacts) -> Iterator[StatusFinding]:
     site = format_playbook(facts, "site")
-    new_hosts = tuple(name for name, host in facts.hosts.items() if not host.problem and not host.units)
+    empty = [name for name, host in facts.hosts.items() if not host.problem and not host.units]
+    reported = facts.get_broken_hosts(ETCD, NODES)
+    new_hosts = tuple(name for name in empty if name not in reported)
     if new_hosts:
         what = f"{show_hosts(new_hosts)} {conjugate_be(new_hosts)} in the inventory, but not built yet"
         yield StatusFinding(WARNING, INVENTORY, what, site, new_hosts)

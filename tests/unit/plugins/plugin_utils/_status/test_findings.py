@@ -291,6 +291,29 @@ def test_findings(changes: dict[str, Any], expected: list[str]) -> None:
     assert shown(changes) == expected
 
 
+EMPTY = {"units": {}, "versions": {}, "certificates": (), "keys": {}}
+
+
+@pytest.mark.parametrize("node", [{}, NOT_READY], ids=["still Ready", "NotReady"])
+def test_master_with_an_empty_disk_is_one_finding_with_its_repair(node):
+    cluster = facts(
+        hosts={"m2": EMPTY},
+        members={"m2": {"healthy": False, "cause": "refused"}},
+        servers={"m2": "refused"},
+        nodes={"m2": node},
+    )
+    [one] = _findings.run_checks(cluster)
+    assert (one.state, one.hosts, one.check) == ("broken", ("m2",), "wiped_hosts")
+    assert {one.category, *one.also} == {"etcd", "api", "nodes"}
+    assert "no further member may fail" in one.what
+    assert one.command.endswith("quorate.kubernetes.site")
+
+
+def test_worker_with_an_empty_disk_is_not_taken_for_a_new_one():
+    [one] = _findings.run_checks(facts(hosts={"w2": EMPTY}, nodes={"w2": NOT_READY}))
+    assert (one.state, one.category, one.also, one.check) == ("broken", "nodes", (), "wiped_hosts")
+
+
 def test_nodes_and_inventory_are_compared() -> None:
     known = facts()
     nodes = {**{name: node for name, node in known.api.nodes.items() if name != "w3"}, "w9": known.api.nodes["w1"]}
