@@ -29,6 +29,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "qualify_user": {"type": "bool", "default": False},
     "common_name": {"type": "str", "required": True},
     "organizations": {"type": "list", "elements": "str", "default": []},
+    "namespace": {"type": "str", "default": ""},
     "days": {"type": "int", "default": 365},
     "renew_before_days": {"type": "int", "default": _model.RENEW_BEFORE_DAYS},
     "renew_only": {"type": "bool", "default": False},
@@ -134,4 +135,5 @@ def _build_wanted(arguments: Mapping[str, Any], store: _authority.AuthorityStore
         organizations=tuple(sorted(str(name) for name in arguments["organizations"])),
         trusted=store.read_trusted(AUTHORITY),
         qualify_user=arguments["qualify_user"],
+        namespace=str(arguments["namespace"]),
     )

@@ -66,6 +66,11 @@ options:
     type: list
     elements: str
     default: []
+  namespace:
+    description:
+      - Namespace that C(kubectl) uses by default. An existing file is not replaced because it has another one.
+    type: str
+    default: ""
   days:
     description:
       - Validity of the certificate in days. It never exceeds that of the CA.

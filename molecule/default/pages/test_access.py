@@ -39,6 +39,9 @@ def test_user_works_in_one_namespace_until_the_access_is_revoked(editing_reader)
     editing_reader.follow("namespace-access")
     anna = connect(editing_reader.directory / "inventory/anna.kubeconfig")
     assert read_statuses(anna, f"{SHOP}/secrets", f"{SYSTEM}/secrets", "/api/v1/nodes") == [200, 403, 403]
+    assert (
+        editing_reader.type("kubectl --kubeconfig inventory/anna.kubeconfig auth can-i create pods").output == "yes\n"
+    )
     editing_reader.follow("revoke-access")
     wait_until("the end of the access", lambda: read_statuses(anna, f"{SHOP}/secrets") == [403], within=10)
 

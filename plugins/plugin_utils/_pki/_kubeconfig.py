@@ -38,6 +38,7 @@ class Kubeconfig:
         organizations: groups of the user.
         trusted: CA bundle of the cluster.
         qualify_user: whether the entry of the user has the name of the cluster too. kubectl merges files by these names.
+        namespace: that of the contexts, or an empty text. People change it with kubectl, so it is never compared.
     """
 
     cluster: str
@@ -47,6 +48,7 @@ class Kubeconfig:
     organizations: tuple[str, ...]
     trusted: str
     qualify_user: bool = False
+    namespace: str = ""
 
     @property
     def servers(self) -> tuple[str, ...]:
@@ -61,6 +63,9 @@ def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
         servers[f"{wanted.cluster}-{suffix}"] = server
     user = {"client-certificate-data": _encode_base64(certificate), "client-key-data": _encode_base64(key)}
     user_entry = f"{wanted.common_name}@{wanted.cluster}" if wanted.qualify_user else wanted.common_name
+    context = {"user": user_entry}
+    if wanted.namespace:
+        context["namespace"] = wanted.namespace
     content = {
         "apiVersion": "v1",
         "kind": "Config",
@@ -70,8 +75,7 @@ def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
         ],
         "users": [{"name": user_entry, "user": user}],
         "contexts": [
-            {"name": f"{wanted.common_name}@{name}", "context": {"cluster": name, "user": user_entry}}
-            for name in servers
+            {"name": f"{wanted.common_name}@{name}", "context": {"cluster": name, **context}} for name in servers
         ],
         "current-context": f"{wanted.common_name}@{wanted.cluster}",
     }
@@ -106,6 +110,7 @@ def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tupl
             organizations=content.organizations if content else (),
             trusted=_decode_base64(first["cluster"]["certificate-authority-data"]),
             qualify_user=qualify_user,
+            namespace=_read_namespace(parsed),
         )
     except (yaml.YAMLError, LookupError, TypeError, ValueError, AttributeError, _x509.X509Error):
         raise KubeconfigError("it cannot be read") from None
@@ -197,6 +202,14 @@ def read_expiry_date(text: Optional[bytes]) -> str:
     except KubeconfigError:
         return ""
     return _plan.format_date(content.not_after)
+
+
+def _read_namespace(parsed: dict[str, Any]) -> str:
+    """Return the namespace of the current context, or an empty text."""
+    for entry in parsed.get("contexts") or []:
+        if entry["name"] == parsed.get("current-context"):
+            return str(entry["context"].get("namespace") or "")
+    return ""
 
 
 def _find_differences(

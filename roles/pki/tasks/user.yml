@@ -17,6 +17,7 @@
     path: "{{ __pki_user_kubeconfig }}"
     common_name: "{{ pki_user }}"
     organizations: "{{ pki_user_groups | quorate.kubernetes.as_declared('pki_user_groups') }}"
+    namespace: "{{ pki_user_namespace }}"
     server: "{{ cluster_topology.api.endpoint }}"
     cluster_name: "{{ cluster_topology.label or cluster_topology.name }}"
     qualify_user: "{{ cluster_topology.label | length > 0 }}"
@@ -55,6 +56,9 @@
       - >-
         {{ pki_user_written.path }} is valid until {{ pki_user_written.not_after }}. Send it over a safe channel. To withdraw the access, delete the
         role bindings of {{ pki_user }}.
-      - "{{ '' if pki_user_namespace else __pki_no_permissions }}"
+      - "{{ __pki_permissions if pki_user_namespace else __pki_no_permissions }}"
   vars:
+    __pki_permissions: >-
+      See what the role {{ pki_user_role }} allows:
+      kubectl --kubeconfig {{ pki_user_written.path | quote }} auth can-i --list --namespace {{ pki_user_namespace | quote }}
     __pki_no_permissions: This run has granted no permissions. Bind a role to the user or one of their groups, or add -e pki_user_namespace=NAME

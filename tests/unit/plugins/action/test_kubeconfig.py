@@ -69,6 +69,23 @@ def test_result_says_when_the_certificate_expires(node: ControlNode) -> None:
     assert (again["changed"], again["not_after"]) == (False, day_in(90))
 
 
+def read_namespaces(node):
+    return [entry["context"].get("namespace") for entry in yaml.safe_load(node.path.read_bytes())["contexts"]]
+
+
+def test_contexts_keep_their_namespace_until_the_file_is_replaced(node):
+    others = {"m2": "https://192.0.2.2:6443"}
+    node.run(namespace="shop", other_servers=others, days=30)
+    assert read_namespaces(node) == ["shop", "shop"]
+    assert node.run(namespace="books", other_servers=others, days=30)["changed"] is False
+    with mock.patch.object(kubeconfig.time, "time", return_value=time.time() + 29 * _plan.DAY):
+        assert node.run(renew_only=True)["changed"] is True
+    assert read_namespaces(node) == ["shop", "shop"]
+    node.path.unlink()
+    node.run()
+    assert read_namespaces(node) == [None]
+
+
 def test_shorter_validity_replaces_the_file(node: ControlNode) -> None:
     node.run(days=90)
     result = node.run(days=7)
