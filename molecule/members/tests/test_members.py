@@ -144,7 +144,11 @@ def test_first_host_of_all_groups_is_replaced_by_an_empty_one(
     ca = (three_members / "pki/etcd/ca.crt").read_bytes()
     with available_without_m1():
         run_lab_command("replace", "m1")
+        status = run_playbook("status", inventory=three_members)
+        findings = json.loads((three_members / "status/status.json").read_text(encoding="utf-8"))["findings"]
         assert_ok(run_playbook("site", inventory=three_members))
+    about_m1 = [(finding["state"], finding["check"]) for finding in findings if "m1" in finding["hosts"]]
+    assert (status.code, about_m1) == (2, [("broken", "wiped_hosts")]), status.output
     after = member_ids(etcdctl, "m1")
     assert member_roles(etcdctl, "m1") == all_voters(THREE)
     assert {name: after[name] == before[name] for name in after} == {"m1": False, "m2": True, "w1": True}
@@ -197,7 +201,7 @@ def test_unreachable_first_host_can_be_removed(
         assert "the host itself is not reachable" in check_run.flat_output
         assert member_roles(etcdctl, "m2") == all_voters(THREE)
         run = assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=m1", inventory=three_members))
-    assert "take m1 out of it" in run.flat_output
+    assert "Take m1 out of it" in run.flat_output
     assert member_roles(etcdctl, "m2") == all_voters(["m2", "w1"])
     assert configured_endpoints(hosts, "m2") == client_urls(addresses, ["m2", "w1"])
     assert sorted(node["metadata"]["name"] for node in other_api.get("/api/v1/nodes")["items"]) == ["m2", "w1"]

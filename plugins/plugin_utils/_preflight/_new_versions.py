@@ -48,4 +48,5 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
 def _note_unused(variable: str, named: Iterable[str], *, used: Collection[str]) -> Iterator[PreflightFinding]:
     unused = [package for package in named if package not in used]
     if unused:
-        yield PreflightFinding(f"{variable} names {', '.join(unused)}, which no host gets.", NOTE)
+        listed = ", ".join(unused)
+        yield PreflightFinding(f"{variable} names {listed} without effect, because no host gets that.", NOTE)

@@ -38,7 +38,10 @@ EVENTS = "etcd-events"
 API_COMPONENTS = ("etcd-load-balancer", API_SERVER)
 """The API of a master is down without either, so they change in one step."""
 
-_JOIN_CONDITION = "before, all members are healthy; after, it has caught up and votes"
+_JOIN_CONDITION = (
+    "before, all other members are healthy, and any former member of this host is removed; "
+    "after, it has caught up and votes"
+)
 _RESTART_CONDITION = "before, the other members have a quorum and one of them leads; after, all members agree"
 
 CONDITIONS: Mapping[str, str] = {

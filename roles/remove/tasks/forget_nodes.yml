@@ -17,10 +17,11 @@
   quorate.kubernetes.summary:
     next:
       - >-
-        {{ __remove_when }}, or the next run of site {{ __remove_otherwise }}:
-        {{ 'take ' ~ __remove_hosts | join(', ') ~ ' out of it. ' if __remove_hosts else '' }}
+        {{ __remove_when }}
+        {{ 'Take ' ~ __remove_hosts | join(', ') ~ ' out of it.' if __remove_hosts else '' }}
         {{ __remove_regroup if __remove_members else '' }}
         {{ __remove_settle if cluster_topology.etcd_replaced else '' }}
+        Otherwise the next run of site {{ __remove_otherwise }}.
     state: noted
 
 # Otherwise runs would leave a new host with the same name alone.

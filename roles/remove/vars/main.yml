@@ -9,8 +9,8 @@ remove_group: "{{ 'leaving' if inventory_hostname in __remove_hosts else 'leavin
 __remove_uninformed: "{{ cluster_topology.masters | reject('in', ansible_play_hosts) }}"
 
 # In check mode the report says to change the inventory only after the removal. Otherwise etcd would keep members that the inventory lacks.
-__remove_when: "{{ 'Nothing was changed. After the removal, change the inventory' if ansible_check_mode else 'Now change the inventory' }}"
-__remove_otherwise: "{{ 'is refused' if remove_compromised | bool else 'adds them again' }}"
+__remove_when: "{{ 'After the removal, and not before, change the inventory.' if ansible_check_mode else 'Now change the inventory.' }}"
+__remove_otherwise: "{{ 'is refused' if remove_compromised | bool else 'undoes the removal' }}"
 
 # Without a group etcd in the inventory, all masters are members.
 __remove_own_group: "{{ (groups.get('etcd') or []) | length > 0 }}" # only for the report
