@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
 from tests.cluster.hosts import run_command
 from tests.cluster.workload import is_ready
+from tests.manual.reader import PLAYBOOK
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -39,6 +41,9 @@ def test_worker_leaves_without_its_volume_and_finds_it_again(reader, api, hosts)
     assert "default/orders" in reader.follow("remove-worker", fails=True).flat_output
     reader.follow("abandon-volumes")
     assert api.request("/api/v1/nodes/w2").status == 404
+    preview = reader.type(f"{PLAYBOOK}site --limit w2 --check --diff -v")
+    assert "+kind: KubeletConfiguration" in preview.output, preview.last_lines
+    assert re.search(r"^\+.*topology.kubernetes.io/zone", preview.output, re.M), preview.last_lines
     reader.replacing({"w3": "w2"}).follow("add-worker")
     assert is_ready(api.get("/api/v1/nodes/w2"))
     assert run_command(hosts["w2"], "cat /srv/orders/1") == "paid\n"
