@@ -9,7 +9,6 @@ import pytest
 
 from tests.cluster.hosts import run_command
 from tests.cluster.workload import is_ready
-from tests.manual.reader import PLAYBOOK
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -41,7 +40,7 @@ def test_worker_leaves_without_its_volume_and_finds_it_again(reader, api, hosts)
     assert "default/orders" in reader.follow("remove-worker", fails=True).flat_output
     reader.follow("abandon-volumes")
     assert api.request("/api/v1/nodes/w2").status == 404
-    preview = reader.type(f"{PLAYBOOK}site --limit w2 --check --diff -v")
+    preview = reader.replacing({"--limit w3": "--limit w2 --check --diff -v", "node w3": "nodes"}).follow("add-worker")
     assert "+kind: KubeletConfiguration" in preview.output, preview.last_lines
     assert re.search(r"^\+.*topology.kubernetes.io/zone", preview.output, re.M), preview.last_lines
     reader.replacing({"w3": "w2"}).follow("add-worker")
