@@ -38,7 +38,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._worklo
 
 def run_checks(facts: ClusterFacts) -> list[StatusFinding]:
     """Return all problems of the cluster: what is broken first, then in the order of the categories."""
-    if facts.hosts and not any(host.problem or host.units for host in facts.hosts.values()):
+    if facts.hosts and all(host.is_empty for host in facts.hosts.values()):
         what = "the cluster is not built yet"
         command = format_playbook(facts, "site")
         return [StatusFinding(BROKEN, INVENTORY, what, command, tuple(facts.hosts), check="inventory")]

@@ -44,9 +44,8 @@ def check_inventory(facts: ClusterFacts) -> Iterator[StatusFinding]:
 
 def _check_installed(facts: ClusterFacts) -> Iterator[StatusFinding]:
     site = format_playbook(facts, "site")
-    empty = [name for name, host in facts.hosts.items() if not host.problem and not host.units]
     reported = facts.get_broken_hosts(ETCD, NODES)
-    new_hosts = tuple(name for name in empty if name not in reported)
+    new_hosts = tuple(name for name, host in facts.hosts.items() if host.is_empty and name not in reported)
     if new_hosts:
         what = f"{show_hosts(new_hosts)} {conjugate_be(new_hosts)} in the inventory, but not built yet"
         yield StatusFinding(WARNING, INVENTORY, what, site, new_hosts)

@@ -141,6 +141,11 @@ class HostState:
     has_full_conntrack_table: bool = False
     dns: _host_observation.Dns | None = None
 
+    @property
+    def is_empty(self) -> bool:
+        """Whether the host has been observed, and has no component."""
+        return not self.problem and not self.units
+
 
 @dataclasses.dataclass(frozen=True)
 class MemberState:

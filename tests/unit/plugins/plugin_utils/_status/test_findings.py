@@ -333,9 +333,8 @@ def test_thousands_of_hosts_with_one_cause_are_one_finding() -> None:
 
 
 def test_fresh_hosts_are_one_finding() -> None:
-    fresh: dict[str, Any] = {"units": {}, "versions": {}, "certificates": (), "keys": {}}
     changes = {
-        "hosts": dict.fromkeys((*MASTERS, "w1", "w2", "w3"), fresh),
+        "hosts": dict.fromkeys((*MASTERS, "w1", "w2", "w3"), EMPTY),
         "etcd": {"members": (), "problem": "no certificate"},
     }
     assert shown(changes) == ["b inventory: the cluster is not built yet"]
