@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._checks import CHECKS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
@@ -39,7 +40,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._worklo
 def run_checks(facts: ClusterFacts) -> list[StatusFinding]:
     """Return all problems of the cluster: what is broken first, then in the order of the categories."""
     if facts.hosts and all(host.is_empty for host in facts.hosts.values()):
-        what = "the cluster is not built yet"
+        # A run with a limit knows nothing about the other hosts.
+        has_all_hosts = facts.hosts.keys() == facts.topology["hosts"].keys()
+        what = "the cluster is not built yet" if has_all_hosts else f"nothing is installed on {show_hosts(facts.hosts)}"
         command = format_playbook(facts, "site")
         return [StatusFinding(BROKEN, INVENTORY, what, command, tuple(facts.hosts), check="inventory")]
     findings: list[StatusFinding] = []

@@ -116,10 +116,10 @@ def _find_affected_categories(facts: ClusterFacts, name: str) -> tuple[str, ...]
 def check_wiped(facts: ClusterFacts) -> Iterator[StatusFinding]:
     """Report hosts that have lost all components, while the cluster still counts on them."""
     known = {*facts.api.nodes, *(member.name for member in facts.etcd.members)} - facts.get_broken_hosts()
-    empty = [name for name, host in facts.hosts.items() if name in known and host.is_empty]
-    wiped = [(_find_affected_categories(facts, name), name) for name in empty]
+    empty = [name for name, host in facts.hosts.items() if host.is_empty and not host.has_other_installation]
+    wiped = [(_find_affected_categories(facts, name), name) for name in empty if name in known]
     for categories, names in group_hosts(wiped).items():
-        # A host of kubeadm has no component of the collection either, but works.
+        # The cluster has not noticed the loss yet. The check of the inventory warns of the host.
         if not categories:
             continue
         what = f"{show_hosts(names)} {conjugate_be(names)} in the cluster, but nothing is installed there"

@@ -16,6 +16,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, cast
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects, _host_observation, _problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import SERVICES as KUBEADM_SERVICES
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_DIRECTORY
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import list_deviations
 from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
@@ -142,6 +143,7 @@ def parse_host(
         runtime_damage={sanitize_name(name): sanitize_text(line) for name, line in runtime_damage.items()},
         unwritable_directories={sanitize_text(path): sanitize_text(error) for path, error in unwritable.items()},
         has_full_conntrack_table=bool(observation.get("has_full_conntrack_table")),
+        has_other_installation=any(name in KUBEADM_SERVICES for name in observation.get("unmanaged_services", ())),
         dns=observation.get("dns"),
     )
     host = _add_components(host, observation)

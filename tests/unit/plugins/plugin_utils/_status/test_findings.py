@@ -314,6 +314,12 @@ def test_worker_with_an_empty_disk_is_not_taken_for_a_new_one():
     assert (one.state, one.category, one.also, one.check) == ("broken", "nodes", (), "wiped_hosts")
 
 
+def test_node_of_kubeadm_that_is_not_ready_has_not_lost_its_disk():
+    cluster = facts(hosts={"w2": {**EMPTY, "has_other_installation": True}}, nodes={"w2": NOT_READY})
+    [one] = _findings.run_checks(cluster)
+    assert (one.state, one.hosts, one.check) == ("broken", ("w2",), "nodes_ready")
+
+
 def test_nodes_and_inventory_are_compared() -> None:
     known = facts()
     nodes = {**{name: node for name, node in known.api.nodes.items() if name != "w3"}, "w9": known.api.nodes["w1"]}
@@ -338,6 +344,12 @@ def test_fresh_hosts_are_one_finding() -> None:
         "etcd": {"members": (), "problem": "no certificate"},
     }
     assert shown(changes) == ["b inventory: the cluster is not built yet"]
+
+
+def test_limit_to_an_empty_host_says_nothing_about_the_rest_of_the_cluster():
+    cluster = facts(hosts={"w2": EMPTY})
+    [one] = _findings.run_checks(dataclasses.replace(cluster, hosts={"w2": cluster.hosts["w2"]}))
+    assert (one.state, one.what) == ("broken", "nothing is installed on w2")
 
 
 def test_run_with_a_limit_does_not_call_the_masters_broken() -> None:

@@ -18,6 +18,19 @@ SETTINGS = {
 }
 
 
+def parse_empty_host(**sections):
+    observed = {
+        **observations.ordinary(),
+        "components": {},
+        "files": {},
+        "certificates": {},
+        "reboot": None,
+        "space": {},
+        **sections,
+    }
+    return _parse.parse_host({"ansible_facts": {"host_observation": observed}}, login="w1", plugin="flannel", wanted={})
+
+
 @pytest.mark.parametrize(
     ("sections", "what", "command"),
     [
@@ -49,16 +62,7 @@ SETTINGS = {
     ],
 )
 def test_hosts_with_one_cause_share_a_warning(sections, what, command):
-    observed = {
-        **observations.ordinary(),
-        "components": {},
-        "files": {},
-        "certificates": {},
-        "reboot": None,
-        "space": {},
-        **sections,
-    }
-    host = _parse.parse_host({"ansible_facts": {"host_observation": observed}}, login="w1", plugin="flannel", wanted={})
+    host = parse_empty_host(**sections)
     changes = {name: getattr(host, name) for name in ("outdated_pods", "overrides", "deviations", "denies_signals")}
     [finding] = _findings.run_checks(facts(hosts={"w1": changes, "w2": changes}))
     assert (finding.state, finding.what, finding.command.endswith(command)) == ("warning", what, True)
@@ -76,3 +80,10 @@ def test_damaged_runtime_is_one_finding_with_the_command_that_rebuilds_it():
     host = {"units": units, "runtime_damage": {"containerd": "invalid database"}}
     [finding] = _findings.run_checks(facts(hosts={"w1": host}, nodes={"w1": {"ready": False}}))
     assert finding.command.endswith("site --limit w1 -e container_runtime_rebuild=w1")
+
+
+@pytest.mark.parametrize(
+    ("services", "expected"), [(["containerd", "kubelet"], True), (["containerd"], True), (["firewalld"], False)]
+)
+def test_services_of_another_tool_are_noticed(services, expected):
+    assert parse_empty_host(unmanaged_services=services).has_other_installation is expected
