@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import shlex
 import subprocess
 import sys
@@ -12,6 +11,7 @@ from pathlib import Path
 
 from lab import paths
 from tests.manual.pages import Block
+from tests.manual.reader import blocks
 
 from .environments import ansible_environment, install_collection
 from .lab_command import ROOT
@@ -41,7 +41,8 @@ def create(folder: Path, *, inventory: Path, programs: list[str]) -> None:
     program.write_text(ANSIBLE_PLAYBOOK, encoding="utf-8")
     program.chmod(0o755)
     configuration = folder / "ansible.cfg"
-    configuration.write_text(_documented_configuration(), encoding="utf-8")
+    [recommended] = blocks("ansible-cfg")
+    configuration.write_text(recommended.text, encoding="utf-8")
     archive = folder / "control.tar"
     with tarfile.open(archive, "w", dereference=True) as tar:
         tar.add(program, f"{VIRTUAL_ENVIRONMENT}/bin/ansible-playbook")
@@ -60,12 +61,6 @@ def remove(folder: Path) -> None:
     _run_lab("destroy", f"--inventory={folder / HOSTS_FILE}")
 
 
-def _documented_configuration() -> str:
-    """The ansible.cfg that the documentation recommends."""
-    (found,) = re.findall(r"```ini\n(.*?)```", (ROOT / "docs/get-started.md").read_text(encoding="utf-8"), re.DOTALL)
-    return str(found)
-
-
 def _run_lab(*words: str) -> None:
     subprocess.run([sys.executable, "-m", "lab", *words], cwd=ROOT, check=True, capture_output=True)
 
@@ -77,8 +72,8 @@ def run_command(command: str) -> str:
     return result.stdout
 
 
-def type_blocks(blocks: Sequence[Block]) -> str:
+def type_blocks(to_type: Sequence[Block]) -> str:
     """Type blocks of the manual beside the inventory, and return their output. root needs no password for `sudo`."""
-    commands = "".join(block.text for block in blocks)
+    commands = "".join(block.text for block in to_type)
     prepare = f"cd {Path(INVENTORY).parent} && export PATH={VIRTUAL_ENVIRONMENT}/bin:$PATH"
     return run_command(f"{prepare} && yes '' | bash -e -c {shlex.quote(commands)}")
