@@ -5,7 +5,7 @@ SHELL := /bin/bash
 .ONESHELL:
 MAKEFLAGS += --no-print-directory
 
-# Examples: make hosts INVENTORY=path, make binaries KUBERNETES=1.36.7 ETCD=3.6.17, make molecule SCENARIO=default
+# Examples: make hosts INVENTORY=path, make binaries KUBERNETES=1.36.8 ETCD=3.6.18, make molecule SCENARIO=default
 INVENTORY ?= inventories/lab
 KUBERNETES ?=
 ETCD ?=
@@ -321,7 +321,7 @@ raise-revision: venv ## record that a run has to update the nodes of pools for y
 	@PYTHONPATH=collections python -m tests.gate.pool_code raise $(ARGS)
 
 .PHONY: digests
-digests: venv ## add checksums of official files, as published upstream: ARGS="kubernetes=1.37.4 etcd=3.7.4"
+digests: venv ## add checksums of official files, as published upstream: ARGS="kubernetes=1.37.4 etcd=3.7.5"
 	PYTHONPATH=collections python -m tests.gate.digests $(ARGS)
 
 .PHONY: check-downloads

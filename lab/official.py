@@ -44,13 +44,13 @@ def downloads(
     pinned = {
         item: artifacts
         for item, artifacts in files.items()
-        if artifacts and all(_pins.get_official_key(one) in known for one in artifacts)
+        if artifacts and all(_pins.get_official_key(one) in known or _has_trusted_checksum(one) for one in artifacts)
     }
     if not pinned:
         return {}
     unreachable = _unreachable_servers(artifact for artifacts in pinned.values() for artifact in artifacts)
     found: dict[Item, Download] = {
-        item: functools.partial(_download, artifacts, digests)
+        item: functools.partial(_download, artifacts, digests, accepted=[artifacts[0].package])
         for item, artifacts in pinned.items()
         if unreachable.isdisjoint(map(_server, artifacts))
     }
@@ -95,6 +95,11 @@ def _files(package: str, version: str, architecture: str, *, catalogue: Mapping[
         raise LabError(str(error)) from error
 
 
+def _has_trusted_checksum(artifact: Artifact) -> bool:
+    """Whether upstream publishes a checksum that a first run would take."""
+    return bool(artifact.checksum) and artifact.url.startswith(_pins.PINNED_AT_FIRST_USE)
+
+
 def _server(artifact: Artifact) -> str:
     return urllib.parse.urlsplit(artifact.url).netloc
 
@@ -115,7 +120,7 @@ def _download(
     digests: Path,
     folder: Path,
     *,
-    accepted: Sequence[str] = (),
+    accepted: Sequence[str],
     remedy: str = BUILD_INSTEAD,
 ) -> list[Path]:
     """Download the files of a package into a folder. A file with a wrong digest is deleted, and is an error."""

@@ -15,7 +15,7 @@ scenario:
     - destroy
 ansible:
   env:
-    QUORATE_TEST_VERSION: 1.36.7  # make docs: previous kubernetes
+    QUORATE_TEST_VERSION: 1.36.8  # make docs: previous kubernetes
 verifier:
   env:
     QUORATE_TEST_VERSION: ""

@@ -22,7 +22,7 @@ ansible:
     args:
       ansible_playbook:
         - --inventory=${MOLECULE_SCENARIO_DIRECTORY}/inventory/first.yml
-        - --extra-vars=cluster_version=1.36.7  # make docs: previous kubernetes
+        - --extra-vars=cluster_version=1.36.8  # make docs: previous kubernetes
   env:
     # A file without settings, so that Ansible reads none of this machine.
     ANSIBLE_CONFIG: ${MOLECULE_SCENARIO_DIRECTORY}/../default/defaults.cfg

@@ -25,18 +25,6 @@ END_OF_LIFE: Mapping[str, Mapping[str, str]] = {
 }
 """The last day on which upstream maintains a minor version. The playbook status reports it afterwards."""
 
-VULNERABLE: Mapping[str, Mapping[str, str]] = {
-    "coredns": {"1.13.1": "CVE-2026-26018"},
-    "docker": {"29.8.1": "CVE-2026-92543"},
-    "metallb_controller": {"0.16.1": "CVE-2026-33186"},
-    "metallb_speaker": {"0.16.1": "CVE-2026-33186"},
-    "runc": {"1.5.2": "CVE-2026-119101"},
-}
-"""Former defaults with a known vulnerability.
-
-Clusters keep them until their next upgrade, so the playbook status reports them.
-"""
-
 HOST_KINDS = (
     "etcd",
     "etcd_balancer",
@@ -431,7 +419,7 @@ _STATIC_ARCHIVE = "https://github.com/containerd/containerd/releases/download/v{
 PACKAGES = (
     Package(
         name="kubernetes",
-        version={"1.35": "1.35.11", "1.36": "1.36.7", "1.37": "1.37.3"},
+        version={"1.35": "1.35.11", "1.36": "1.36.8", "1.37": "1.37.3"},
         source={
             "url": "https://dl.k8s.io/v{version}/bin/linux/{architecture}/{file}",
             "checksum": "https://dl.k8s.io/v{version}/bin/linux/{architecture}/{file}.sha256",
@@ -440,7 +428,7 @@ PACKAGES = (
     ),
     Package(
         name="etcd",
-        version={"1.35": "3.6.17", "1.36": "3.6.17", "1.37": "3.7.4"},
+        version={"1.35": "3.6.18", "1.36": "3.6.18", "1.37": "3.7.5"},
         source={
             "url": "https://github.com/etcd-io/etcd/releases/download/v{version}/etcd-v{version}-linux-{architecture}.tar.gz",
             "member": "etcd-v{version}-linux-{architecture}/{file}",
@@ -450,11 +438,11 @@ PACKAGES = (
     ),
     Package(
         name="coredns",
-        version={"1.35": "1.14.7", "1.36": "1.14.7", "1.37": "1.15.0"},
+        version={"1.35": "1.15.0", "1.36": "1.15.0", "1.37": "1.15.0"},
         source={"image": True},
         files={"coredns.tar": {"kinds": ["node"]}},
     ),
-    _define_image("metrics_server", "0.9.1", kind="metrics_server"),
+    _define_image("metrics_server", "0.9.2", kind="metrics_server"),
     _define_image("local_path_provisioner", "0.0.37", kind=STORAGE),
     # For the pods in which local-path-provisioner creates and deletes directories.
     _define_image("busybox", "1.38.0", kind=STORAGE),
@@ -483,7 +471,7 @@ PACKAGES = (
     ),
     Package(
         name="containerd",
-        version="2.4.2",
+        version="2.4.4",
         source={
             "url": "https://github.com/containerd/containerd/releases/download/v{version}/containerd-{version}-linux-{architecture}.tar.gz",
             "member": "bin/{file}",
@@ -500,10 +488,10 @@ PACKAGES = (
         },
         files={"containerd-shim-runc-v2": {"kinds": ["containerd"]}, "ctr": {"kinds": ["containerd"], "link": True}},
     ),
-    # A patch of the version that containerd tests with, in script/setup/runc-version of its sources.
+    # containerd names the version that it tests with in script/setup/runc-version of its sources.
     Package(
         name="runc",
-        version="1.5.3",
+        version="1.5.4",
         source={
             "url": "https://github.com/opencontainers/runc/releases/download/v{version}/runc.{architecture}",
             "checksum": "https://github.com/opencontainers/runc/releases/download/v{version}/runc.sha256sum",

@@ -28,11 +28,16 @@ OFFICIAL_LIST = "the list of official files in this collection"
 OWN_BUILD_ADVICE = "For a build of your own, set official: false for its package in artifacts_extra."
 
 PINNED_AT_FIRST_USE = (
-    "https://github.com/flannel-io/flannel/releases/download/v0.28.10",
-    "https://github.com/flannel-io/flannel/releases/download/v0.28.11",
-    "https://github.com/flannel-io/cni-plugin/releases/download/v1.9.1-flannel1",
+    "https://dl.k8s.io/v1.36.8/",
+    "https://github.com/containerd/containerd/releases/download/v2.4.4/",
+    "https://github.com/etcd-io/etcd/releases/download/v3.6.18/",
+    "https://github.com/etcd-io/etcd/releases/download/v3.7.5/",
+    "https://github.com/flannel-io/flannel/releases/download/v0.28.10/",
+    "https://github.com/flannel-io/flannel/releases/download/v0.28.11/",
+    "https://github.com/flannel-io/cni-plugin/releases/download/v1.9.1-flannel1/",
+    "https://github.com/opencontainers/runc/releases/download/v1.5.4/",
 )
-"""Default releases that the list of official files lacks. A run takes their digests from GitHub, as pin does.
+"""Default releases that the list of official files lacks. A run takes their digests from upstream, as pin does.
 
 Former defaults stay, because clusters keep their versions. Remove a release here once make digests has added it.
 """
@@ -179,10 +184,10 @@ class Pins:
                     f"Remove the entry from {self.lock_file} to install the official file. {OWN_BUILD_ADVICE}"
                 )
 
-    def needs_github_digest(self, artifact: Artifact, origin: DownloadOrigin) -> bool:
+    def is_first_use(self, artifact: Artifact, origin: DownloadOrigin) -> bool:
         """Whether this is the first use of a default release that nothing pins, and that the user has not accepted."""
         # Without a lock file, each run would be the first.
-        if not self.lock_file or posixpath.dirname(origin.url) not in PINNED_AT_FIRST_USE:
+        if not self.lock_file or origin.is_plain_http or not origin.url.startswith(PINNED_AT_FIRST_USE):
             return False
         return not (self.get_locked_pin(artifact) or self.get_official_pin(artifact) or self._is_accepted(artifact))
 
@@ -192,7 +197,7 @@ class Pins:
             artifact
             for artifact, origin in origins.items()
             if not (self.get_locked_pin(artifact) or self.get_download_pin(artifact, origin))
-            and not self.needs_github_digest(artifact, origin)
+            and not self.is_first_use(artifact, origin)
         ]
         insecure = [artifact for artifact in unpinned if origins[artifact].is_plain_http]
         not_accepted = [

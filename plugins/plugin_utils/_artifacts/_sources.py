@@ -283,8 +283,8 @@ class ArtifactResolver:
                 return [PinnedArtifact(artifacts[0], digest, source="", size=0)]
         paths = {artifact: self._get_cache_path(artifact) for artifact in artifacts}
         with self.cache.locked(origin.url):
-            if self._pins.needs_github_digest(artifacts[0], origin):
-                pin = self._fetch_github_pin(artifacts[0])
+            if self._pins.is_first_use(artifacts[0], origin):
+                pin = self._fetch_published_pin(origin) or self._fetch_github_pin(artifacts[0])
                 if self._check_mode:
                     return self._resolve_in_check_mode(artifacts, origin)
                 # A file in the cache may be from another URL, so it does not count.

@@ -26,6 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _symptoms,
     _versions,
     _volume_backups,
+    _vulnerabilities,
     _workers,
     _workloads,
 )
@@ -321,6 +322,12 @@ CHECKS = (
         "versions",
         "Does the cluster run the versions in the inventory or in its record, which are supported and within the version skew policy?",
         _versions.check_versions,
+        "Run `upgrade`.",
+    ),
+    Check(
+        "vulnerabilities",
+        "Is the cluster free of the known vulnerabilities that `upgrade` would fix?",
+        _vulnerabilities.check_vulnerabilities,
         "Run `upgrade`.",
     ),
     Check(

@@ -360,6 +360,12 @@ class ClusterFacts:
             hosts.update(self.broken.get(category, ()))
         return hosts
 
+    def get_package_versions(self) -> dict[str, str]:
+        """Return the version of each package that the cluster uses."""
+        versions = {**self.topology["versions"], **self.topology["recorded_versions"]}
+        packages = [package for package in self.topology["packages"] if package != "coredns" or self.settings.coredns]
+        return {package: versions[package] for package in packages}
+
     def is_outdated(self, kinds: Collection[_finding.Kind]) -> bool:
         """Whether the checkout of this control node is outdated in one of these ways."""
         return any(finding.kind in kinds for finding in self.outdated)

@@ -19,30 +19,22 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._ver
     make_sort_key,
     parse_minor,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _vulnerabilities
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import format_playbook
 
 
 def build_notes(facts: ClusterFacts) -> list[str]:
     """Return the notes, the most urgent first."""
-    versions = {**facts.topology["versions"], **facts.topology["recorded_versions"]}
-    packages = [package for package in facts.topology["packages"] if package != "coredns" or facts.settings.coredns]
-    running = {package: versions[package] for package in packages}
+    running = facts.get_package_versions()
     today = datetime.datetime.fromtimestamp(facts.now, tz=datetime.timezone.utc).date().isoformat()
     return [
-        *_note_vulnerabilities(running),
+        *_vulnerabilities.build_notes(facts),
         *_note_trial(facts),
         *_note_end_of_life(running, today=today),
         *_note_upgrades(facts, running),
         *_note_newer_patches(facts, running),
     ]
-
-
-def _note_vulnerabilities(running: Mapping[str, str]) -> Iterator[str]:
-    for package, version in running.items():
-        advisory = _component_table.VULNERABLE.get(package, {}).get(version)
-        if advisory:
-            yield f"{package} {version} has the vulnerability {advisory}"
 
 
 def _note_trial(facts: ClusterFacts) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""The default flannel needs no setting: its official URLs, through a proxy that stands in for GitHub."""
+"""Defaults without a shipped digest need no setting: their official URLs, through a proxy that stands in for upstream."""
 
 from __future__ import annotations
 
@@ -35,10 +35,10 @@ def github(tmp_path, monkeypatch):
     server.stop()
 
 
-def fetch(folder, *, versions=VERSIONS, check=False, **changes):
+def fetch(folder, *, versions=VERSIONS, packages=PACKAGES, check=False, **changes):
     """Return the digests of the files that a run would install."""
     target = _plan.ArtifactTarget(kinds=None, versions=versions, architecture="amd64", destination="/opt", images=False)
-    wanted = _plan.expand_catalogue(PACKAGES, target)
+    wanted = _plan.expand_catalogue(packages, target)
     settings = dict.fromkeys(("directory", "mirror", "digests", "accept_unpinned"), "")
     settings.update(source="official", delivery="push", cache=f"{folder}/cache", lock_file=f"{folder}/lock")
     memory = RequestCache(tempfile.mkdtemp(dir=folder), host="m1")
@@ -100,3 +100,31 @@ def test_nothing_else_is_trusted(github, tmp_path, changes):
     with pytest.raises(_plan.ArtifactError, match="artifacts_accept_unpinned"):
         fetch(tmp_path, **changes)
     assert github.requests == []
+
+
+@pytest.mark.parametrize(
+    ("package", "minor", "file"),
+    [
+        ("containerd", "1.37", f"containerd-{VERSIONS['containerd']}-linux-amd64.tar.gz"),
+        ("etcd", "1.37", f"etcd-v{VERSIONS['etcd']}-linux-amd64.tar.gz"),
+        ("runc", "1.37", "runc.amd64"),
+        ("kubernetes", "1.36", "kubelet"),
+    ],
+)
+def test_first_run_takes_the_checksum_that_upstream_publishes(github, tmp_path, package, minor, file):
+    versions = _component_table.versions(minor)
+    packages = {package: {**_component_table.build_artifact_table()[package], "builds": {}}}
+    github.redirects.clear()
+    github.publish(lambda _package, name: name.encode(), versions=versions, architecture="amd64")
+    stored = github.stored_at(file)
+    content = github.files[stored]
+
+    github.files[stored] = archive({"other": b"other"})
+    with pytest.raises(_plan.ArtifactError, match=f"expects SHA-256 {sha256(content)}"):
+        fetch(tmp_path, versions=versions, packages=packages)
+
+    github.files[stored] = content
+    digests = fetch(tmp_path, versions=versions, packages=packages)
+    assert set(digests) == {sha256(name.encode()) for name in packages[package]["files"]}
+    assert set(digests) <= set((tmp_path / "lock").read_text().split())
+    assert not any(GITHUB_API in request for request in github.requests)

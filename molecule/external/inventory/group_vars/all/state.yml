@@ -3,6 +3,6 @@
 before: "{{ lookup('ansible.builtin.env', 'QUORATE_TEST_BEFORE') | length > 0 }}"
 
 # As in lab.yml.
-cluster_versions: "{{ {'flannel_cni': '0.9.1'} | combine({'etcd': '3.6.17'} if before else {}) }}"  # make docs: previous etcd
+cluster_versions: "{{ {'flannel_cni': '0.9.1'} | combine({'etcd': '3.6.18'} if before else {}) }}"  # make docs: previous etcd
 
 masters_api_server_flags: "{{ {'v': 1} if before else {} }}"

@@ -2,4 +2,4 @@
 cluster_network: none
 # The tests change these.
 cluster_kube_proxy: false
-cluster_version: 1.36.7  # make docs: previous kubernetes
+cluster_version: 1.36.8  # make docs: previous kubernetes

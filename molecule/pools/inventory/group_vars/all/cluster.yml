@@ -1,5 +1,5 @@
 ---
 # The tests upgrade it.
-cluster_version: 1.36.7  # make docs: previous kubernetes
+cluster_version: 1.36.8  # make docs: previous kubernetes
 addons_metrics_server: true
 addons_metrics_server_replicas: 1

@@ -1,6 +1,6 @@
 ---
 # The versions that the lab builds. CRI-O has to match the minor version of Kubernetes.
-cluster_version: 1.36.7  # make docs: previous kubernetes
+cluster_version: 1.36.8  # make docs: previous kubernetes
 cluster_versions:
   flannel_cni: 0.9.1
   crio: 1.36.3

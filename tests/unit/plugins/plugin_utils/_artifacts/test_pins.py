@@ -182,7 +182,14 @@ def test_official_digests_are_valid_sorted_and_unique() -> None:
 
 
 # A tag is no evidence: flannel 0.28.6 was released without its files. Each entry names a public record of their use.
+# A release with security fixes does not wait for such a record. Its entry names the file of its sources that shows them.
 EVIDENCE_WITHOUT_DIGEST = {
+    ("containerd", "2.4.4"): "releases/v2.4.4.toml",
+    ("etcd", "3.6.18"): "server/go.mod",
+    ("etcd", "3.7.5"): "server/go.mod",
+    ("kubernetes", "1.36.8"): "go.mod",
+    ("metrics_server", "0.9.2"): "go.mod",
+    ("runc", "1.5.4"): "CHANGELOG.md",
     # It has the SHA-256 of the archive for amd64. Upstream uploads the archives of all architectures in one step.
     ("flannel", "0.28.10"): (
         "https://github.com/kubeos/kubeos-network/blob/05c3e6446313a6c5fbb4d17ea5007754a236db27/debian/fetch-upstream.sh"

@@ -4,17 +4,32 @@ from __future__ import annotations
 
 import dataclasses
 import datetime
+from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _versions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _page, _report, _text, _version_notes
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+    _page,
+    _report,
+    _text,
+    _version_notes,
+    _vulnerabilities,
+)
 
 from .examples import facts
 
 RUNC = _version.NEWEST.packages["runc"]
 LINE = RUNC.rpartition(".")[0]
+KNOWN = _vulnerabilities.VULNERABILITIES
+
+
+@pytest.fixture(autouse=True)
+def _only_old_vulnerabilities(monkeypatch):
+    """The notes of the cases do not follow the advisories for newer versions."""
+    old = [known for known in KNOWN if known.advisory in ("CVE-2026-26018", "CVE-2026-92543", "CVE-2026-33186")]
+    monkeypatch.setattr(_vulnerabilities, "VULNERABILITIES", old)
 
 
 def cluster(recorded, *, named=(), **changes):
@@ -65,10 +80,36 @@ def test_end_of_life_is_noted_after_its_last_day(hours, count):
     assert sum(day in note for note in _version_notes.build_notes(dataclasses.replace(base, now=now))) == count
 
 
-def test_vulnerable_addon_is_noted():
+def test_vulnerable_addon_is_found():
     found = cluster({"metallb_controller": "0.16.1", "metallb_speaker": "0.16.1"})
     found.topology["packages"] = _versions.list_used_packages([[_component_table.ADDRESSES]])
-    assert sum("CVE-2026-33186" in note for note in _version_notes.build_notes(found)) == 2
+    assert sum("CVE-2026-33186" in finding.what for finding in _vulnerabilities.check_vulnerabilities(found)) == 2
+
+
+def test_vulnerability_that_upgrade_fixes_is_a_warning():
+    report = _report.build_report(cluster({"coredns": "1.13.1"}))
+    [finding] = report["findings"]
+    assert (report["state"], finding["check"]) == ("warning", "vulnerabilities")
+    assert "CVE-2026-26018" in finding["what"]
+    assert finding["command"].endswith(" quorate.kubernetes.upgrade")
+    assert not [note for note in report["notes"] if "CVE-" in note["what"]]
+
+
+@pytest.mark.parametrize(
+    ("version", "affected"),
+    [("1.35.9", False), ("1.36.0", True), ("1.36.10", True), ("1.36.11", False), ("1.37.2", True), ("1.38.0", False)],
+)
+def test_ranges_of_a_vulnerability(version, affected):
+    known = _vulnerabilities.Vulnerability("kubernetes", "CVE", (("1.36.0", "1.36.10"), ("1.37.0", "1.37.3")))
+    assert known.affects(version) == affected
+
+
+def test_defaults_have_no_vulnerability_that_the_manual_does_not_name():
+    page = (Path(__file__).parents[5] / "docs/reference/downloads.md").read_text(encoding="utf-8")
+    for defaults in _version.DEFAULT_VERSIONS.values():
+        for known in KNOWN:
+            version = defaults.packages[known.package]
+            assert not known.affects(version) or (version in page and known.advisory in page), (known, version)
 
 
 def test_each_supported_version_has_its_end_of_life():
@@ -76,7 +117,7 @@ def test_each_supported_version_has_its_end_of_life():
 
 
 def test_note_is_shown_and_leaves_the_cluster_healthy():
-    report = _report.build_report(cluster({"coredns": "1.13.1"}))
+    report = _report.build_report(cluster({"coredns": "1.13.1"}, named=["coredns"]))
     assert (report["state"], report["findings"]) == ("healthy", [])
     assert "CVE-2026-26018" in _page.render_page(report)
     assert any("CVE-2026-26018" in line for _state, line in _text.format_lines(report))
