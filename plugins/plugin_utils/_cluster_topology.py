@@ -170,16 +170,12 @@ class Scale(TypedDict):
     size: int
     without_pools: int
     pod_network: str
-    events_by_size: bool
-    snapshots: bool
-    local_etcd: bool
     merged_eviction: bool
     nftables: bool
     flannel_nftables: bool
     policies: bool
     pool_checks: bool
     node_protection: bool
-    strict_sandbox: bool
     dns_port: int
     label: str
 

@@ -48,7 +48,7 @@ WITHOUT_REMOTE = ("94307ed6", "679dc41d")
 # Its lab has pinned an older runc. The takeover removes the pin.
 WITH_OLDER_RUNC = ("679dc41d",)
 WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
-# Their units differ from those of today only in what needs no restart.
+# With the basic sandbox, their units differ from those of today only in what needs no restart.
 WITHOUT_RESTART = ("4416c80f", "2195d259", "ec3db900")
 # Their new clusters reserve resources, so status does not advise that.
 WITH_RESERVED_RESOURCES = ("2195d259", "ec3db900")
@@ -191,7 +191,9 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
     allocatable = built.api.get("/api/v1/nodes/m1")["status"]["allocatable"]
     # The lab of today has other eviction thresholds, which would restart kubelet.
     of_release = yaml.safe_load((built.release.inventory / "group_vars/all/lab.yml").read_text(encoding="utf-8"))
-    same_settings = json.dumps({"workers_kubelet_config": of_release["workers_kubelet_config"]})
+    same_settings = json.dumps(
+        {"workers_kubelet_config": of_release["workers_kubelet_config"], "cluster_unit_sandbox": "basic"}
+    )
     with assert_available(built.api, addresses, through="m1", servers=["m1"]):
         assert_ok(built.run("site", f"--extra-vars={same_settings}", inventory=inventory))
     assert read_main_pids(hosts) == processes
@@ -214,6 +216,7 @@ def test_site_keeps_the_cluster_and_its_data(
     assert [built.api.get(f"{SECRETS}/{name}")["data"] for name in ("before", "after")] == [{"key": "dmFsdWU="}] * 2
     assert dns_ports(built.api) == {built.dns_port}, "the policies of its users may name this port"
     assert "etcd_snapshot_spread is deprecated" in run.flat_output
+    assert "SystemCallFilter=" in hosts["m1"].file("/etc/systemd/system/kube-proxy.service").content_string
     assert (
         run_command(hosts["e2"], "systemctl show --value --property=RandomizedDelayUSec etcd-snapshot.timer").strip()
         == "1min 17s"

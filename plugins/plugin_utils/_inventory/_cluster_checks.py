@@ -97,9 +97,7 @@ def _check_log_shipping(inventory: Inventory) -> Iterator[Problem]:
 def _check_uploads(inventory: Inventory) -> Iterator[Problem]:
     if not inventory.get_setting("cluster_remote_member_settings"):
         return
-    if not any(
-        inventory.get_variable(host, "etcd_snapshot_schedule", inventory.scale.snapshots) for host in inventory.etcd
-    ):
+    if not any(inventory.get_option(host, "etcd_snapshot_schedule") for host in inventory.etcd):
         yield _make_problem(
             "cluster_remote_member_settings",
             reason="is set, but no member saves snapshots that it could upload",

@@ -206,10 +206,7 @@ def _check_hidden_paths(host: _HostSettings, role_prefixes: tuple[str, ...]) -> 
         has_custom_unit = host.get_value(template) != host.inventory.host_defaults.get(template)
         if has_custom_unit:
             continue
-        saves_snapshots = host.inventory.get_variable(
-            host.name, "etcd_snapshot_schedule", host.inventory.scale.snapshots
-        )
-        if variable == "etcd_snapshot_directory" and not saves_snapshots:
+        if variable == "etcd_snapshot_directory" and not host.get_value("etcd_snapshot_schedule"):
             continue
         if isinstance(value, Mapping):
             flags = host.get_flags(variable)

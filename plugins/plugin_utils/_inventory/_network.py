@@ -169,5 +169,5 @@ def _prefers_local_etcd(inventory: Inventory, master: str) -> bool:
         return False
     preference = inventory.get_variable(master, "cluster_etcd_preference", "auto")
     if preference == "auto":
-        return bool(inventory.scale.local_etcd and inventory.get_variable(master, "cluster_api_balanced", True))
+        return bool(inventory.get_variable(master, "cluster_api_balanced", True))
     return bool(preference == "local")

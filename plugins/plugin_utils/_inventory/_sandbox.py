@@ -59,8 +59,6 @@ NETWORK = (
 
 
 def build_sandbox(inventory: Inventory) -> Sandbox:
-    choice = inventory.get_setting(SETTING)
-    is_strict = inventory.scale.strict_sandbox if choice == "auto" else choice == "strict"
-    if not is_strict:
+    if inventory.get_setting(SETTING) == "basic":
         return Sandbox(is_strict=False, lines=[], network_lines=[])
     return Sandbox(is_strict=True, lines=list(COMMON), network_lines=[*NETWORK, *COMMON])

@@ -7,8 +7,9 @@ Both decide the defaults of variables, and both have to outlast an update of the
 file scale.json, and templates of users read C(cluster_topology.scale), so these names stay, although only two fields
 are about the size. The record is in the directory of the CAs, because no run can change a cluster without that.
 
-To add a default that could harm a running cluster, add a field to L(ScaleRecord) and a line to NEW_CLUSTER_DEFAULTS.
-C(_records/_scale_record.py) turns it on for new clusters.
+Every cluster gets a new default with its next run, even if that restarts a component. Only a default that could break
+running workloads gets a field in L(ScaleRecord) and a line in NEW_CLUSTER_DEFAULTS. C(_records/_scale_record.py) turns
+it on for new clusters.
 """
 
 from __future__ import annotations
@@ -33,16 +34,12 @@ DNS_PORTS = (DNS_PORT, FORMER_DNS_PORT)
 _LABEL = re.compile(r"[A-Za-z0-9-]{0,63}")
 
 NEW_CLUSTER_DEFAULTS = {
-    "events_by_size": "the size decides where Events are stored",
-    "snapshots": "members save daily snapshots by default",
-    "local_etcd": "API servers prefer the etcd member on their own host by default",
     "merged_eviction": "evictionHard is merged with the default thresholds of kubelet",
     "nftables": "kube-proxy uses nftables by default",
     "flannel_nftables": "flannel uses nftables by default",
     "policies": "the kernels can enforce NetworkPolicies",
     "node_protection": "nodes reserve resources and shut down gracefully by default",
     "pool_checks": "machines of pools join only if they pass the checks of hosts",
-    "strict_sandbox": "units get the strict sandbox by default",
 }
 """Defaults that only new clusters get."""
 
@@ -56,22 +53,15 @@ class ScaleRecord:
             exceed a lower quota.
         without_pools: likewise, for the nodes of the inventory alone.
         pod_network: the default of cluster_pod_network that the cluster was built with; empty for that of the role.
-        events_by_size: whether the size decides where Events are stored. Older clusters may lack the ports, disk or
-            memory for a second etcd.
-        snapshots: whether members save daily snapshots by default. Older clusters may lack the space.
-        local_etcd: whether API servers prefer the member on their own host by default. Older clusters may lack the
-            ports.
         merged_eviction: whether a partial evictionHard keeps the other thresholds. Older clusters could begin to evict.
         nftables: whether kube-proxy has this mode by default. It serves NodePorts on fewer addresses.
         flannel_nftables: likewise for flannel and hostPorts. Older clusters may have rules of iptables that rely on
             theirs.
         policies: whether NetworkPolicies are enforced by default. Those of older clusters may block what works today.
-        pool_checks: whether an unfit machine of a pool is refused. The pools of older clusters have to keep growing, so
-            theirs only warn.
+        pool_checks: whether an unfit machine of a pool is refused. Those of older clusters only warn, because their
+            pods would have nowhere to go when a cloud replaces a machine.
         node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of older clusters
             may not fit then.
-        strict_sandbox: whether units get the strict sandbox by default. It would restart all components of older
-            clusters, and could block the commands in their drop-ins.
         dns_port: the port of CoreDNS that the cluster was built with. Its NetworkPolicies may name it.
         label: what tells a cluster with the default cluster_name from others. It is empty for older clusters, because
             scripts and queries may use the names that these have.
@@ -80,16 +70,12 @@ class ScaleRecord:
     size: int = _size_table.SIZES[0]
     without_pools: int = _size_table.SIZES[0]
     pod_network: str = ""
-    events_by_size: bool = False
-    snapshots: bool = False
-    local_etcd: bool = False
     merged_eviction: bool = False
     nftables: bool = False
     flannel_nftables: bool = False
     policies: bool = False
     pool_checks: bool = False
     node_protection: bool = False
-    strict_sandbox: bool = False
     dns_port: int = FORMER_DNS_PORT
     label: str = ""
 
@@ -102,7 +88,7 @@ def grow(former: ScaleRecord, *, nodes: int, in_pools: int, chosen: int) -> Scal
 
 
 def parse(content: bytes | None) -> ScaleRecord:
-    """Parse the record. C(content) is None for a cluster without one."""
+    """Parse the record, and ignore the keys of former defaults. C(content) is None for a cluster without one."""
     if content is None:
         return ScaleRecord()
     try:

@@ -237,11 +237,7 @@ def _build_image_references(inventory: Inventory, versions: Mapping[str, str]) -
 def _has_events_store(inventory: Inventory, by_size: Mapping[str, Any]) -> bool:
     """Return whether the hosts of etcd run a second one for Events."""
     chosen: str = inventory.get_setting("cluster_events_store")
-    if (
-        chosen == "auto"
-        and inventory.scale.events_by_size
-        and not _cluster_checks.find_masters_with_etcd_overrides(inventory)
-    ):
+    if chosen == "auto" and not _cluster_checks.find_masters_with_etcd_overrides(inventory):
         chosen = by_size["cluster_events_store"]
     return chosen == "separate"
 

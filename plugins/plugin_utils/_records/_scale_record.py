@@ -44,8 +44,7 @@ def with_scale(
     except (_local.LocalError, _record.RecordError) as error:
         remedy = (
             f"Restore it from a backup. Or delete it, and set {POD_NETWORK}, addons_coredns_port, "
-            "cluster_etcd_preference, cluster_network_policy, cluster_unit_sandbox, flannel_mode, "
-            "workers_kube_proxy_mode and cluster_events_store to what the cluster has"
+            "cluster_network_policy, flannel_mode and workers_kube_proxy_mode to what the cluster has"
         )
         return inventory, [Problem(place=store.directory, what=str(error).rstrip("."), remedy=remedy)]
     is_new = not os.path.exists(store.path(_authority.SIGNING_KEY))

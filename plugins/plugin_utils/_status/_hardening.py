@@ -224,11 +224,11 @@ def build_notes(machines: Mapping[str, MachineSettings]) -> Iterator[dict[str, s
 
 
 def build_sandbox_notes(*, is_strict: bool) -> Iterator[dict[str, str]]:
-    """Yield a note for the basic sandbox. Older clusters have it without a setting, so it is no rule."""
+    """Yield a note for the basic sandbox. It is a setting of the whole cluster, so it is no rule of hosts."""
     if not is_strict:
         what = (
             "hardening is off: kube-proxy and flanneld have all rights of root, and other units only the basic sandbox. "
-            f"Set {_sandbox.SETTING}: strict; see docs/security.md#the-sandbox-of-units"
+            f"Remove {_sandbox.SETTING}; see docs/security.md#the-sandbox-of-units"
         )
         yield _build_note(what, _sandbox.SETTING)
 

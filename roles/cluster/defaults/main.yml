@@ -55,15 +55,15 @@ cluster_isolation_allows: []
 # The number of nodes for which the default settings are tuned. With 0 it is the largest that the inventory has had, with the maximum of its pools.
 cluster_size: 0
 
-# Where Events are stored: shared with all other objects, or in a separate etcd on the same hosts. With auto the size decides, except in older clusters.
+# Where Events are stored: shared with all other objects, or in a separate etcd on the same hosts. With auto the size decides.
 cluster_events_store: auto
 
 # With local, an API server prefers the etcd member on its own host. With none it uses all members in turn.
-# With auto it is local, except in older clusters and without cluster_api_balanced. Your own flag etcd-servers takes precedence.
+# With auto it is local, except without cluster_api_balanced. Your own flag etcd-servers takes precedence.
 cluster_etcd_preference: auto
 
 # How far systemd restricts etcd, the control plane, the load balancers, kube-proxy and flanneld. See docs/security.md#the-sandbox-of-units.
-# With auto it is strict, and basic in older clusters.
+# With auto it is strict.
 cluster_unit_sandbox: auto
 
 # Directory on the control node for all that runs write: CAs, records, kubeconfig and snapshots. Empty for the inventory directory.

@@ -116,8 +116,7 @@ argument_specs:
       cluster_events_store:
         description:
           - Where Events are stored. V(shared) is the etcd of all other objects. V(separate) is a second etcd on the same hosts.
-          - With V(auto) the size of the cluster decides, except in clusters that were built before this default.
-            See docs/large-clusters.md#store-events-in-a-separate-etcd.
+          - With V(auto) the size of the cluster decides. See docs/large-clusters.md#store-events-in-a-separate-etcd.
         type: str
         choices: [auto, shared, separate]
         default: auto
@@ -317,15 +316,13 @@ argument_specs:
         description:
           - With local, an API server prefers the etcd member on its own host. With none it uses all members in turn.
           - With auto it is local, except without cluster_api_balanced. Your own flag etcd-servers takes precedence.
-          - An update of the collection does not change what auto means. See docs/update.md#defaults-that-only-new-clusters-get.
         type: str
         choices: [auto, local, none]
         default: auto
       cluster_unit_sandbox:
         description:
           - How far systemd restricts etcd, the control plane, the load balancers, kube-proxy and flanneld. See docs/security.md#the-sandbox-of-units.
-          - With auto it is strict in a new cluster. An update of the collection does not change what auto means.
-            See docs/update.md#defaults-that-only-new-clusters-get.
+          - With auto it is strict.
         type: str
         choices: [auto, basic, strict]
         default: auto

@@ -80,9 +80,9 @@ argument_specs:
       etcd_snapshot_schedule:
         description:
           - When each member saves a snapshot, as C(OnCalendar) of systemd, such as V(daily) or V(*-*-* 02:00). Empty for never.
-          - By default V(daily), except in clusters that were built before this default.
           - V(none) turns it off. An empty value from an expression or from C(-e) is refused.
         type: str
+        default: daily
       etcd_snapshot_randomized_delay:
         description:
           - Maximum random delay of O(etcd_snapshot_schedule), in seconds. By default 3600. The delay of a member never changes.

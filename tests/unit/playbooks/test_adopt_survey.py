@@ -90,7 +90,7 @@ def test_inventory_of_the_survey_is_accepted_and_no_key_is_logged(run, tmp_path)
     assert '"mask"' not in output
     assert (tmp_path / "surveyed/pki/kubernetes/ca.crt").read_text() == certificate("ca")
     scale = _scale.parse((tmp_path / "surveyed/pki/scale.json").read_bytes())
-    assert scale == _scale.ScaleRecord(snapshots=True, local_etcd=True, pool_checks=True, dns_port=53)
+    assert scale == _scale.ScaleRecord(pool_checks=True, dns_port=53)
 
 
 def test_unreachable_host_fails_the_survey_which_still_reports(run, tmp_path):

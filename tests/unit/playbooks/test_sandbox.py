@@ -1,4 +1,4 @@
-"""A cluster from before the strict sandbox gets it only on request. The scenarios show its effect."""
+"""A cluster with the basic sandbox gets the strict one without a drain. The scenarios show its effect."""
 
 import json
 
@@ -23,21 +23,15 @@ def find_sandboxed_units(run):
     return {place: unit for place, unit in units.items() if "SystemCallFilter=" in unit}
 
 
-def test_older_cluster_gets_a_note_and_then_the_sandbox(tmp_path):
+def test_basic_sandbox_gets_a_note_and_can_become_strict(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
     [worker] = cluster.add_workers(1)
     cluster.groups["workers"][worker]["workers_kube_proxy_config"] = {"mode": "ipvs"}
     cluster.variables[SETTING] = "basic"
     assert find_sandboxed_units(cluster.playbook("site").ok()) == {}
-
-    record = cluster.inventory / "pki/scale.json"
-    scale = json.loads(record.read_text())
-    del scale["strict_sandbox"], cluster.variables[SETTING]
-    record.write_text(json.dumps(scale))
-    assert find_sandboxed_units(cluster.playbook("site").ok()) == {}
     assert SETTING in list_advised_settings(cluster)
 
-    cluster.variables[SETTING] = "strict"
+    del cluster.variables[SETTING]
     run = cluster.playbook("site").ok()
     units = find_sandboxed_units(run)
     of_nodes = {"api-load-balancer", "flanneld", "kube-proxy"}

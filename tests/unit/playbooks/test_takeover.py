@@ -172,6 +172,7 @@ def test_run_restarts_only_the_approver_and_keeps_the_revisions_in_a_cluster_wit
     revisions = get_revisions(find_published_definitions(cluster.playbook("site").ok()))
     components = read_components(cluster)
     cluster.collection, cluster.watch = ROOT, None
+    cluster.variables["cluster_unit_sandbox"] = "basic"
     run = cluster.playbook("site").ok()
     assert {"artifacts", "certificates", "timer"}.isdisjoint(module for _host, module, _arguments in run.calls)
     assert {host for host, module, _arguments in run.calls if module == "components"} <= set(cluster.groups["masters"])

@@ -101,8 +101,6 @@ def build_scale_record(topology: Topology) -> _scale.ScaleRecord:
     return _scale.ScaleRecord(
         scale["size"],
         scale["without_pools"],
-        snapshots=True,
-        local_etcd=True,
         pool_checks=True,
         dns_port=_scale.DNS_PORT,
     )

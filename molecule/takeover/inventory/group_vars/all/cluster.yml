@@ -6,5 +6,3 @@ flannel_store: etcd
 
 # The stored keys are encrypted, and have to open with the code of today.
 pki_passphrase: only a test of passphrases
-
-etcd_snapshot_schedule: daily

@@ -106,7 +106,7 @@ def test_contradiction(variables: dict[str, Any], expected: str) -> None:
         {"workers_kubelet_config": {"clusterDomain": "k8s.local"}, "addons_coredns": False},
         {KUBELET: {"node-labels": "disk=ssd,node.kubernetes.io/rack=1"}},
         {"workers_kube_proxy_config": {"healthzBindAddress": "0.0.0.0:10256"}},
-        {"etcd_data_directory": "/homes/etcd", "etcd_snapshot_directory": "/home/a"},
+        {"etcd_data_directory": "/homes/etcd", "etcd_snapshot_directory": "/home/a", "etcd_snapshot_schedule": ""},
         {"etcd_data_directory": "/home/etcd", "etcd_unit_template": "/srv/mine.j2"},
     ],
 )

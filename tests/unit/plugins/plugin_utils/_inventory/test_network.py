@@ -11,7 +11,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale, _topology
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact, inventory
 
-NEW, OLD = _scale.ScaleRecord(local_etcd=True, nftables=True, policies=True), _scale.ScaleRecord()
+NEW, OLD = _scale.ScaleRecord(nftables=True, policies=True), _scale.ScaleRecord()
 OPTIONAL = {"flanneld", "kube-proxy", "kube-network-policies", "etcd-load-balancer", "api-virtual-address"}
 FORMER = {"flanneld", "kube-proxy"}
 OWN = {"cluster_network": "none", "cluster_kube_proxy": False}
@@ -20,9 +20,8 @@ OWN = {"cluster_network": "none", "cluster_kube_proxy": False}
 @pytest.mark.parametrize(
     ("scale", "settings", "expected"),
     [
-        (OLD, {}, FORMER),
-        (OLD, {"cluster_network_policy": "enforce"}, FORMER | {"kube-network-policies"}),
-        (OLD, {"cluster_etcd_preference": "local"}, FORMER | {"etcd-load-balancer"}),
+        (OLD, {}, FORMER | {"etcd-load-balancer"}),
+        (OLD, {"cluster_network_policy": "enforce"}, FORMER | {"kube-network-policies", "etcd-load-balancer"}),
         (NEW, {"cluster_api_virtual_address": "192.0.2.5"}, OPTIONAL),
         (NEW, {"cluster_network_policy": "none", "cluster_etcd_preference": "none"}, FORMER),
         (

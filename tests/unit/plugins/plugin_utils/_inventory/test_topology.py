@@ -204,7 +204,7 @@ def test_order_of_groups_and_hosts_does_not_matter() -> None:
         pytest.param(
             {"masters": ["a"], "workers": ["b"], "etcd": ["a", "c", "d"]},
             "external",
-            {"a": ["etcd", "master", "node"], "b": ["node", "worker"], "c": ["etcd"], "d": ["etcd"]},
+            {"a": ["etcd", "master", "node", "etcd_balancer"], "b": ["node", "worker"], "c": ["etcd"], "d": ["etcd"]},
             id="move from stacked to external etcd",
         ),
     ],

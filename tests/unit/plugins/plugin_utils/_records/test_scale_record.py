@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from unittest import mock
 
 import pytest
@@ -86,12 +87,12 @@ OWN_OVERRIDES = {"masters_api_server_flags": {"etcd-servers-overrides": "/events
         (True, {"cluster_size": 201}, True),
         (True, {"cluster_size": 201, "cluster_events_store": "shared"}, False),
         (True, {"cluster_size": 201, **OWN_OVERRIDES}, False),
-        (False, {"cluster_size": 5000}, False),
+        (False, {"cluster_size": 5000}, True),
         (False, {"cluster_events_store": "separate"}, True),
     ],
     ids=str,
 )
-def test_only_a_new_cluster_gets_an_etcd_for_events_as_it_grows(store, is_new, settings, separate):
+def test_cluster_gets_an_etcd_for_events_as_it_grows(store, is_new, settings, separate):
     if is_new:
         _scale_record.record(store, topology(store), apply=True)
     make_keys(store)
@@ -100,11 +101,16 @@ def test_only_a_new_cluster_gets_an_etcd_for_events_as_it_grows(store, is_new, s
     assert members == list(found["etcd_events_urls"]) == (found["etcd"] if separate else [])
 
 
-def test_record_without_events_by_size_opens(store, tmp_path):
+@pytest.mark.parametrize(
+    "former_defaults", [{}, dict.fromkeys(("events_by_size", "snapshots", "local_etcd", "strict_sandbox"), False)]
+)
+def test_record_of_an_earlier_format_opens_and_holds_no_safe_default_back(store, tmp_path, former_defaults):
     make_keys(store)
-    (tmp_path / "pki/scale.json").write_text('{"size": 2000, "without_pools": 100, "pod_network": "10.244.0.0/14"}')
+    record = {"size": 2000, "without_pools": 100, "pod_network": "10.244.0.0/14", **former_defaults}
+    (tmp_path / "pki/scale.json").write_text(json.dumps(record))
     found = topology(store)
-    assert (found["scale"]["size"], found["etcd_events_urls"]) == (2000, {})
+    assert (found["scale"]["size"], found["sandbox"]["is_strict"]) == (2000, True)
+    assert {"etcd_balancer", "etcd_events"} <= set(found["hosts"]["m1"]["kinds"])
     assert _scale_record.record(store, found, apply=True) == []
 
 
@@ -131,12 +137,9 @@ def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilitie
     _scale_record.record(store, _topology.build_topology(found), apply=True)
     make_keys(store)
     later = topology(store)["scale"]
-    assert [name for name in ("local_etcd", "nftables", "policies") if later[name]] == (
-        ["local_etcd", *abilities] if is_new else []
-    )
+    assert [name for name in ("nftables", "policies") if later[name]] == (abilities if is_new else [])
     assert later["merged_eviction"] is is_new
     assert later["pool_checks"] is is_new
-    assert later["strict_sandbox"] is is_new
 
 
 @pytest.mark.parametrize(
