@@ -309,7 +309,6 @@ format: venv ## format the Python code with ruff
 .PHONY: docs
 docs: venv ## generate the reference pages, and build the documentation site
 	@PYTHONPATH=collections python -m tests.gate.pages
-	python -m tests.gate.released_names
 	tests/gate/site.sh
 
 .PHONY: confirm-refactoring

@@ -36,7 +36,6 @@ from tests.gate import (
     default_versions,
     fixed_settings,
     moved,
-    released_names,
     role_steps,
     unrun_blocks,
     variable_page,
@@ -262,6 +261,7 @@ def with_sizes(text: str) -> str:
 MODULES = "| Module | What it does |"
 INTERNAL_MODULES = "| Internal module | Its step |"
 INTERNAL = "quorate.kubernetes._internal"
+INTERNAL_MARK = "Internal."
 
 
 def constant(path: Path, name: str) -> Any:
@@ -283,7 +283,7 @@ def with_modules(text: str, modules: Iterable[Mapping[str, Any]]) -> str:
     for module in modules:
         if "deprecated" not in module:
             heading = INTERNAL_MODULES if INTERNAL in module.get("extends_documentation_fragment", ()) else MODULES
-            summary = markdown(module["short_description"]).removeprefix(f"{released_names.INTERNAL_MARK} ")
+            summary = markdown(module["short_description"]).removeprefix(f"{INTERNAL_MARK} ")
             tables[heading].append(f"| `{module['module']}` | {summary} |")
     for heading, lines in tables.items():
         text = with_table(text, heading, lines)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests import ansible_doc
-from tests.gate import pages, released_names
+from tests.gate import pages
 
 DEPRECATED_MARK = "Deprecated."
 
@@ -16,16 +16,16 @@ def find_due_mark(folder, name):
     if "deprecated" in documentation:
         return DEPRECATED_MARK
     fragments = documentation.get("extends_documentation_fragment", ())
-    is_internal = any(fragment.startswith(released_names.INTERNAL_FRAGMENT) for fragment in fragments)
-    return released_names.INTERNAL_MARK if is_internal else None
+    is_internal = any(fragment.startswith(pages.INTERNAL) for fragment in fragments)
+    return pages.INTERNAL_MARK if is_internal else None
 
 
 def find_mark(summary):
     first_word = summary.split()[0]
-    return first_word if first_word in {DEPRECATED_MARK, released_names.INTERNAL_MARK} else None
+    return first_word if first_word in {DEPRECATED_MARK, pages.INTERNAL_MARK} else None
 
 
-@pytest.mark.parametrize("folder", [kind for kind in released_names.KINDS if (pages.ROOT / "plugins" / kind).is_dir()])
+@pytest.mark.parametrize("folder", ["modules", "filter", "lookup", "callback", "vars", "inventory"])
 def test_list_marks_exactly_the_internal_and_deprecated_plugins(folder):
     listed = ansible_doc.list_plugins(folder.replace("modules", "module"))
     assert listed
