@@ -6,6 +6,7 @@ The lab's builds do not have the official digests. So the tests replace these di
 from __future__ import annotations
 
 import json
+import posixpath
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
@@ -113,9 +114,11 @@ def site(
 def test_preview_asks_for_each_file_once_and_downloads_none(site: Site, upstream: Upstream, inventory: Path) -> None:
     assert_ok(site.run("--check", "--diff"))
     assert set(Counter(upstream.requests).values()) == {1}
-    for_files = [request for request in upstream.requests if not request.startswith("GET api.github.com/")]
-    assert {request.split()[0] for request in for_files} == {"HEAD"}
-    assert len(for_files) == 2 * len(upstream.digests), "one request for each file, and one for its redirect"
+    downloaded = {request.removeprefix("GET ") for request in upstream.requests if request.startswith("GET ")}
+    programs = {upstream.stored_at(posixpath.basename(name)) for name in upstream.digests}
+    assert downloaded.isdisjoint(programs), "only checksums are read"
+    asked = [request for request in upstream.requests if request.startswith("HEAD ")]
+    assert len(asked) == 2 * len(upstream.digests), "one request for each file, and one for its redirect"
     assert not (inventory / "artifacts.lock.txt").exists()
 
 
