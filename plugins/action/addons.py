@@ -27,6 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, Addon
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_policies
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -74,6 +75,15 @@ def _collect_records(
     return recorded
 
 
+def _refuse_unenforced_policies(wanted: _wanted.WantedAddons, task_vars: Mapping[str, Any]) -> None:
+    objects = itertools.chain(*wanted.objects.values(), wanted.others)
+    playbook = _run_plan.load_data()["cluster"]["playbook"]["name"]
+    if refusal := _network_policies.explain_refusal(
+        _cluster_topology.get_topology(task_vars), objects, playbook=playbook
+    ):
+        raise _base.Refused(f"No add-on was changed. {refusal}")
+
+
 class ActionModule(_base.Action):
     """Remove what has left the inventory, and apply the rest."""
 
@@ -94,9 +104,11 @@ class ActionModule(_base.Action):
         decision = self._decide(wanted, observed, variables=variables, task_vars=task_vars)
         try:
             if arguments["state"] == "present":
+                _refuse_unenforced_policies(wanted, task_vars)
                 self._apply(installer, wanted, decision, observed=observed, wait=arguments["wait"])
             # A cluster that is down must be repairable without its charts. It may serve them itself.
             elif reported or _new_hosts.are_all_new(_cluster_topology.get_topology(task_vars)["masters"]):
+                _refuse_unenforced_policies(wanted, task_vars)
                 installer.fetch(decision.addons, decision.plan.removals)
                 if not reported:
                     installer.warn_of_refused_pods(decision.addons)

@@ -37,6 +37,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row im
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _object_diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_policies
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -161,6 +163,7 @@ class _HelmRelease:
     ) -> None:
         """Render the chart, and warn of what would fail the release after the hosts have changed."""
         rendering = self._render_chart(wanted, cluster)
+        self._refuse_unenforced_policies(rendering)
         if cluster and self._action._task.check_mode:
             return
         try:
@@ -170,6 +173,11 @@ class _HelmRelease:
                 self._warn([self._plan_definitions(directory, rendering, cluster).explain_refusal()])
         except ChartError as refusal:
             self._warn([str(refusal).removesuffix(".")])
+
+    def _refuse_unenforced_policies(self, rendering: _render.RenderedRelease) -> None:
+        playbook = _run_plan.load_data()["cluster"]["playbook"]["name"]
+        if refusal := _network_policies.explain_refusal(self._topology, rendering.objects, playbook=playbook):
+            raise ChartError(refusal)
 
     def _read_crd_directories(
         self, wanted: _render.WantedRelease, cluster: ReleaseClient | None
@@ -226,6 +234,7 @@ class _HelmRelease:
         """Refuse pods that cannot start, and definitions that lose something."""
         directory = self._read_crd_directories(wanted, cluster)
         rendering = self._render_chart(wanted, cluster, definitions=directory)
+        self._refuse_unenforced_policies(rendering)
         self._check_pod_security(rendering, cluster, before=before)
         definitions = self._plan_definitions(directory, rendering, cluster)
         if definitions.refused:

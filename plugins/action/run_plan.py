@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
@@ -21,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity, _maintenance
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_policies
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan, _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
@@ -82,6 +84,11 @@ class Planner:
         if playbook.tests_canaries:
             limit = self._task_vars["ansible_play_hosts_all"]
             survey = _host_plans.add_canaries(survey, self._topology, observations, limit=limit)
+        abilities = survey.abilities
+        if not abilities and _network_policies.should_turn_on(
+            self._topology, observations, is_site=playbook.name == "site"
+        ):
+            abilities = [_abilities.POLICIES]
         changing = {*renewing, *rebuilding, *survey.canaries}
         if playbook.replaces_etcd:
             # Only the stage plan checks their data.
@@ -95,7 +102,8 @@ class Planner:
             absent=sorted(_run_plan.get_lost_hosts(self._task_vars).intersection(plan.cluster.hosts)),
             members_to_check=[] if playbook.keeps_etcd or playbook.replaces_etcd else survey.members_to_compare,
             found_addresses=found_addresses,
-            changes_topology=bool(found_addresses or survey.abilities),
+            abilities=abilities,
+            changes_topology=bool(found_addresses or abilities),
         )
         # What has followed from earlier observations does not count any more.
         decided = [part for part in plan.decided if part not in AFTER_SURVEY]

@@ -28,6 +28,7 @@ options:
   abilities:
     description:
       - What the kernels of all nodes can do, such as V(nftables) and V(policies). It decides the defaults of a new cluster.
+      - V(policies) also makes a running cluster enforce NetworkPolicies by default.
     type: list
     elements: str
     default: []

@@ -270,6 +270,20 @@ def test_without_the_engine_site_and_status_warn(shop, inventory):
     shop.assert_open(PATHS)
 
 
+def test_site_turns_enforcement_on_unless_policies_exist(shop, kubectl, inventory):
+    """The record becomes that of a cluster whose kernels could not enforce them at first."""
+    record = inventory / "pki/scale.json"
+    record.write_text(json.dumps({**json.loads(record.read_text()), "policies": False}))
+    refused = run_playbook("site", inventory=inventory)
+    assert refused.code != 0
+    assert "Nothing enforces the NetworkPolicies shop/rules" in refused.flat_output
+    kubectl("delete", "networkpolicy", "rules", "--namespace=shop")
+    assert_ok(run_playbook("site", inventory=inventory))
+    shop.set_policy(FROM_FAR)
+    shop.assert_open(of("far"))
+    assert_ok(run_playbook("site", "-ecluster_network_policy=none", inventory=inventory))
+
+
 def test_running_cluster_gets_an_engine_that_fails_open(shop, hosts, inventory):
     settings = "-ecluster_network_policy=enforce cluster_network_policy_failure=open"
     assert (

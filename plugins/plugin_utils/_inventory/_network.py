@@ -21,6 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._add
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flannel_plugin import Flannel
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import NetworkPlugin
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._scale import DNS_PORT
 
 PODS_IPV6 = "cluster_pod_network_ipv6"
 SERVICES_IPV6 = "cluster_service_network_ipv6"
@@ -138,7 +139,8 @@ def list_node_kinds(inventory: Inventory, node: str, cluster_network: Network) -
 def list_kernel_requirements(inventory: Inventory, node: str, cluster_network: Network) -> dict[str, bool]:
     """Return the kernel features to probe on a node, each with whether the node needs it.
 
-    The features that it does not need decide the defaults of a new cluster.
+    The features that it does not need decide the defaults of a new cluster, and whether another one begins to enforce
+    NetworkPolicies.
     """
     proxy_config = inventory.get_variable(node, "workers_kube_proxy_config", {})
     mode = proxy_config.get("mode") or inventory.get_variable(node, "workers_kube_proxy_mode", "auto")
@@ -154,7 +156,16 @@ def list_kernel_requirements(inventory: Inventory, node: str, cluster_network: N
                 needed[proxy_mode] = proxy_mode in (mode, cluster_network["proxy_mode"])
     if not _ignores_policy(inventory, node) and cluster_network["policy"] in ("auto", "enforce"):
         needed[_abilities.POLICIES] = POLICY_KIND in cluster_network["node_kinds"]
-    return {name: needs for name, needs in needed.items() if needs or inventory.is_new}
+    if inventory.is_new:
+        return needed
+    optional = [_abilities.POLICIES] if _may_begin_to_enforce(inventory, cluster_network) else []
+    return {name: needs for name, needs in needed.items() if needs or name in optional}
+
+
+def _may_begin_to_enforce(inventory: Inventory, cluster_network: Network) -> bool:
+    """The usual policies would block DNS on another port than 53. No run sees the kernels of a pool's machines."""
+    has_pools = bool(inventory.get_setting("cluster_pools"))
+    return not cluster_network["is_own"] and inventory.dns_port == DNS_PORT and not has_pools
 
 
 def _ignores_policy(inventory: Inventory, node: str) -> bool:

@@ -37,7 +37,7 @@ NEW_CLUSTER_DEFAULTS = {
     "merged_eviction": "evictionHard is merged with the default thresholds of kubelet",
     "nftables": "kube-proxy uses nftables by default",
     "flannel_nftables": "flannel uses nftables by default",
-    "policies": "the kernels can enforce NetworkPolicies",
+    "policies": "NetworkPolicies are enforced by default",
     "node_protection": "nodes reserve resources and shut down gracefully by default",
     "pool_checks": "machines of pools join only if they pass the checks of hosts",
 }
@@ -57,7 +57,7 @@ class ScaleRecord:
         nftables: whether kube-proxy has this mode by default. It serves NodePorts on fewer addresses.
         flannel_nftables: likewise for flannel and hostPorts. Older clusters may have rules of iptables that rely on
             theirs.
-        policies: whether NetworkPolicies are enforced by default. Those of older clusters may block what works today.
+        policies: whether NetworkPolicies are enforced by default. A running cluster gets this while it has none.
         pool_checks: whether an unfit machine of a pool is refused. Those of older clusters only warn, because their
             pods would have nowhere to go when a cloud replaces a machine.
         node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of older clusters

@@ -84,6 +84,12 @@ class PreflightFacts:
     witness_components: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
     in_maintenance: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
+    def list_hosts_with(self, component: str) -> tuple[str, ...]:
+        """Return the observed hosts and the witnesses that have a component."""
+        hosts = {name for name, components in self.witness_components.items() if component in components}
+        hosts.update(name for name, observed in self.observations.items() if component in observed["components"])
+        return tuple(sorted(hosts))
+
 
 Check = Callable[[PreflightFacts], Iterable[PreflightFinding]]
 

@@ -6,13 +6,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import (
     OWN_NETWORK,
     OWN_PROXY,
     POD_ISOLATION,
-    POLICY_ENGINE,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Network, Observation
@@ -20,10 +19,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addresses import VIRTUAL_INTERFACE
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import POLICY_KIND
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
-    NOTE,
     WARNING,
     PreflightFacts,
     PreflightFinding,
@@ -60,33 +57,18 @@ def check_proxy(_facts: PreflightFacts, host: Host, observation: Observation) ->
         )
 
 
-def check_policy_engine(facts: PreflightFacts, _host: Host, observation: Observation) -> Iterator[PreflightFinding]:
-    """Refuse to stop enforcing NetworkPolicies, unless the inventory asks for that."""
-    network = facts.topology["network"]
-    if (
-        POLICY_ENGINE in observation["components"]
-        and network["policy"] == "auto"
-        and POLICY_KIND not in network["node_kinds"]
-    ):
-        yield PreflightFinding(
-            "It enforces NetworkPolicies, but neither the inventory nor scale.json says so. Set cluster_network_policy to enforce, or to none.",
-            ERROR,
-        )
-
-
 def check_isolation(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Refuse to end the isolation, unless the inventory asks for that. An older checkout may lack the variable.
 
     The masters also count outside of the limit, or a new node could join without the rules.
     """
-    isolated = {name for name, components in facts.witness_components.items() if POD_ISOLATION in components}
-    isolated.update(name for name, observed in facts.observations.items() if POD_ISOLATION in observed["components"])
+    isolated = facts.list_hosts_with(POD_ISOLATION)
     if isolated and facts.topology["isolation"]["mode"] == "auto":
         yield PreflightFinding(
             "Its pods are isolated, but the inventory does not say so. Set cluster_isolation: enforce. "
             "With none, they reach all that the host reaches.",
             ERROR,
-            tuple(sorted(isolated)),
+            isolated,
         )
 
 
@@ -156,25 +138,6 @@ def check_virtual_address(facts: PreflightFacts) -> Iterator[PreflightFinding]:
         yield PreflightFinding(text, ERROR, (name,))
 
 
-def list_policies(observation: Observation) -> list[str]:
-    """Return the NetworkPolicies that a master has listed."""
-    return [to_one_line(name) for name in _get_network(observation).get("policies") or ()]
-
-
-def describe_unenforced(topology: Topology, names: Sequence[str]) -> str:
-    """Say which of these NetworkPolicies have no effect; empty if all have. A CNI of the user may enforce them."""
-    if not names:
-        return ""
-    ignoring = [name for name in topology["nodes"] if POLICY_KIND not in topology["hosts"][name]["kinds"]]
-    network = topology["network"]
-    has_engine = POLICY_KIND in network["node_kinds"]
-    if not ignoring or (not has_engine and (network["is_own"] or network["policy"] == "external")):
-        return ""
-    where = f" on {show_hosts(ignoring)}, because of node_ignores_network_policy" if has_engine else ""
-    more = f" and {len(names) - 3} more" if len(names) > 3 else ""
-    return f"nothing enforces the NetworkPolicies {', '.join(names[:3])}{more}{where}"
-
-
 def check_room(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     """Refuse new nodes that would get no subnet. The inventory check cannot see that other nodes have larger ones."""
     topology = facts.topology
@@ -193,62 +156,3 @@ def check_room(facts: PreflightFacts) -> Iterator[PreflightFinding]:
             "See docs/network.md#the-pod-network-is-used-up.",
             ERROR,
         )
-
-
-def check_policies(facts: PreflightFacts) -> Iterator[PreflightFinding]:
-    """Warn of NetworkPolicies without effect, and note what this run does with them."""
-    topology = facts.topology
-    observations = facts.observations
-    listed_policies: set[str] = set()
-    for master in topology["masters"]:
-        listed_policies.update(list_policies(observations.get(master, {})))
-    names = sorted(listed_policies)
-    if problem := describe_unenforced(topology, names):
-        yield PreflightFinding(
-            f"{problem[0].upper()}{problem[1:]}. See docs/network.md#enforce-networkpolicies.", WARNING
-        )
-    starting_nodes = []
-    for name, observation in observations.items():
-        runs_without_engine = (
-            "kubelet" in observation.get("components", ()) and POLICY_ENGINE not in observation["components"]
-        )
-        if POLICY_KIND in topology["hosts"][name]["kinds"] and runs_without_engine:
-            starting_nodes.append(name)
-    if starting_nodes:
-        notes = _announce_enforcement(topology, observations, hosts=starting_nodes, names=names)
-    else:
-        notes = _explain_missing_enforcement(topology, observations)
-    for text in notes:
-        yield PreflightFinding(text, NOTE)
-
-
-def _announce_enforcement(
-    topology: Topology, observations: Mapping[str, Observation], *, hosts: Sequence[str], names: Sequence[str]
-) -> list[str]:
-    start = f"NetworkPolicies begin to be enforced on {show_hosts(hosts)}"
-    if names:
-        return [f"{start}:"] + [f"  {name}" for name in names]
-    is_known = any(_get_network(observations.get(name, {})).get("policies") is not None for name in topology["masters"])
-    if is_known:
-        return [f"{start}. The cluster has none."]
-    return [f"{start}. No master of this run could list them: kubectl get networkpolicies -A"]
-
-
-def _explain_missing_enforcement(topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
-    """Return why a new cluster does not enforce NetworkPolicies."""
-    if not topology["is_new"] or topology["network"]["is_own"] or POLICY_KIND in topology["network"]["node_kinds"]:
-        return []
-    answers = {
-        name: _get_network(observation)["abilities"].get(_abilities.POLICIES, "")
-        for name, observation in observations.items()
-    }
-    reasons = {
-        name: to_one_line(reason or "its configuration cannot be read")
-        for name, reason in answers.items()
-        if reason != ""
-    }
-    if not reasons:
-        return []
-    return [
-        f"This cluster will not enforce NetworkPolicies, because of the kernel of {show_hosts(reasons)}: {min(reasons.values())}."
-    ]

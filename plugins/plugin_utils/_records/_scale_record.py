@@ -35,7 +35,7 @@ def with_scale(
 ) -> tuple[Inventory, list[Problem]]:
     """Add the record to the inventory, and the default of the pod network that follows from it.
 
-    C(abilities) are the features that all kernels of a new cluster have. C(directory) is the cluster directory.
+    C(abilities) are the features of all kernels that turn on a default. C(directory) is the cluster directory.
     """
     if store is None:
         return inventory, []
@@ -49,6 +49,8 @@ def with_scale(
         return inventory, [Problem(place=store.directory, what=str(error).rstrip("."), remedy=remedy)]
     is_new = not os.path.exists(store.path(_authority.SIGNING_KEY))
     scale = _with_new_defaults(recorded, abilities) if is_new else recorded
+    if _abilities.POLICIES in abilities:
+        scale = dataclasses.replace(scale, policies=True)
     if is_new and directory and not scale.label:
         scale = dataclasses.replace(scale, label=_local.name_directory(directory))
     inventory = dataclasses.replace(inventory, scale=scale, is_new=is_new)
@@ -64,7 +66,7 @@ def record(store: _authority.AuthorityStore, topology: Topology, *, apply: bool)
             _local.make_private_directory(store.directory)
             _local.write_private(store.path(_scale.FILE), _scale.render(new))
         except _local.LocalError:
-            if new.pod_network != old.pod_network or new.policies != old.policies or new.dns_port != old.dns_port:
+            if new.pod_network != old.pod_network or new.dns_port != old.dns_port:
                 raise
             # A read-only directory has to keep working. The size then follows the inventory in both directions.
             return []

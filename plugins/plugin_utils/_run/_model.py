@@ -117,7 +117,7 @@ class Survey:
     former_pools: Sequence[str] = ()  # masters have them, but the inventory does not
     any_pool_master: Hosts = ()  # one master, at best with a running API server, if there are pools or former ones
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)  # those that the topology lacks
-    abilities: Sequence[str] = ()  # the features that all kernels of a new cluster have
+    abilities: Sequence[str] = ()  # the features of all kernels that turn on a default
     changes_topology: bool = False  # whether there are found_addresses or abilities
     without_network: Hosts = ()  # NotReady, because the CNI of the user does not run there
     has_network: bool = True  # false until the CNI of the user has made a node Ready

@@ -30,7 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
-    _network_findings,
+    _network_policies,
     _system_checks,
     _upgrade,
 )
@@ -135,7 +135,7 @@ def parse_host(
         clock_skew=observation.get("clock_skew", 0.0),
         free=min(observation["space"].values(), default=math.inf),
         damage=_sanitize_texts(damage),
-        policies=tuple(_network_findings.list_policies(observation)),
+        policies=tuple(_network_policies.list_policies(observation)),
         addresses=tuple(observation["system"]["addresses"]),
         lost_address=sanitize_text(observation.get("lost_address")),
         overrides=tuple((sanitize_name(name), sanitize_text(what)) for name, what in _describe_overrides(observation)),

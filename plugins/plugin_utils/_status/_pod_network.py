@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_policies
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts, VxlanTunnel
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     BROKEN,
@@ -218,7 +218,7 @@ def check_policies(facts: ClusterFacts) -> Iterator[StatusFinding]:
     for name in facts.topology["masters"]:
         if name in facts.hosts:
             policy_names.update(facts.hosts[name].policies)
-    what = _network_findings.describe_unenforced(facts.topology, sorted(policy_names))
+    what = _network_policies.describe_unenforced(facts.topology, sorted(policy_names))
     if what:
         command = format_playbook(facts, "site", "--check", "-e cluster_network_policy=enforce")
         yield StatusFinding(WARNING, NETWORK, what, command)

@@ -39,7 +39,8 @@ cluster_network_check: true
 cluster_kube_proxy: true
 
 # Whether kube-network-policies enforces NetworkPolicies. See docs/network.md#enforce-networkpolicies.
-# With auto, it runs if the cluster uses flannel and all kernels supported it at the first build. It is off in older clusters.
+# With auto, it runs if the cluster uses flannel and all kernels support it. A running cluster gets it only while it has no policies.
+# With auto, site refuses policies that nothing enforces.
 cluster_network_policy: auto
 
 # While kube-network-policies is down, closed drops the new connections of pods that a policy selects, and open allows them.
@@ -179,7 +180,7 @@ __cluster_replaced: {}  # members that the playbook replaces, each with its spar
 __cluster_updates_records: false  # whether the topology is computed again if the records were outdated
 __cluster_run: ""  # the token of the run, if it has a topology already
 __cluster_addresses: {}  # found on the hosts
-__cluster_abilities: []  # of the kernels of a new cluster
+__cluster_abilities: []  # of all kernels
 __cluster_window_state: checked  # this and the next two are options of the module window
 __cluster_window_before: ""
 __cluster_window_hosts: []

@@ -285,8 +285,8 @@ argument_specs:
       cluster_network_policy:
         description:
           - Whether kube-network-policies enforces NetworkPolicies. See docs/network.md#enforce-networkpolicies.
-          - With auto, it runs if the cluster uses flannel and all kernels supported it at the first build.
-          - An update of the collection does not turn it on. See docs/update.md#defaults-that-only-new-clusters-get.
+          - With auto, it runs if the cluster uses flannel and all kernels support it. A running cluster gets it only while it has no policies.
+          - With auto, site refuses policies that nothing enforces.
           - An empty value is refused.
         type: str
         choices: [auto, enforce, external, none]

@@ -1,6 +1,8 @@
-"""Runs on played hosts: the kernels decide the defaults of a new cluster, once."""
+"""Runs on played hosts: the kernels decide the defaults of the network."""
 
 from __future__ import annotations
+
+import json
 
 import pytest
 
@@ -8,10 +10,15 @@ from tests.bench.played.cluster import Cluster
 
 ENGINE = "kube-network-policies"
 LACKS = {"policies": "it lacks CONFIG_NFT_QUEUE"}
+POLICY = {
+    "apiVersion": "networking.k8s.io/v1",
+    "kind": "NetworkPolicy",
+    "metadata": {"name": "deny", "namespace": "shop"},
+}
 
 
 @pytest.mark.long
-def test_policies_begin_only_when_the_inventory_asks(tmp_path):
+def test_policies_are_enforced_or_refused(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
     [worker] = cluster.add_workers(1)
     cluster.change(worker, lacks=LACKS)
@@ -22,18 +29,33 @@ def test_policies_begin_only_when_the_inventory_asks(tmp_path):
 
     refused = cluster.playbook("site", "-ecluster_network_policy=enforce")
     assert (refused.code != 0, refused.changed) == (True, [])
+    refused = cluster.playbook("site", "-e", json.dumps({"addons_objects": [POLICY]}))
+    assert (refused.code != 0, refused.changed) == (True, [])
+    assert "Nothing would enforce the NetworkPolicies deny" in refused.output
 
     cluster.change(worker, lacks={})
     cluster.change("m1", policies=["shop/deny"])
-    unchanged = cluster.playbook("site").ok()
-    assert unchanged.changed == []
-    assert "Nothing enforces the NetworkPolicies shop/deny" in unchanged.output
-    assert ENGINE not in cluster.host("m1").state["components"]
+    refused = cluster.playbook("site")
+    assert (refused.code != 0, refused.changed) == (True, [])
+    assert "Nothing enforces the NetworkPolicies shop/deny" in refused.output
+    assert cluster.playbook("site", "-ecluster_network_policy=none").ok().changed == []
+    preview = cluster.playbook("site", "-ecluster_network_policy=enforce", "--check").ok()
+    assert f"enforced on m1, {worker}:\n  shop/deny" in preview.output
 
-    assert (
-        f"enforced on m1, {worker}:\n  shop/deny"
-        in cluster.playbook("site", "-ecluster_network_policy=enforce").ok().output
-    )
+    cluster.change("m1", policies=[])
+    scale = cluster.inventory / "pki/scale.json"
+    former_scale = scale.read_bytes()
+    assert "The cluster has none" in cluster.playbook("site", "--check").ok().output
+    assert scale.read_bytes() == former_scale
+    cluster.playbook("site").ok()
+    assert all(ENGINE in cluster.host(name).state["components"] for name in ("m1", worker))
+
+    # The checkout of a colleague.
+    current_scale = scale.read_bytes()
+    scale.write_bytes(former_scale)
+    cluster.change("m1", policies=["shop/deny"])
+    cluster.playbook("site").ok()
+    assert former_scale != scale.read_bytes() == current_scale
     assert ENGINE in cluster.host(worker).state["components"]
 
 

@@ -7,7 +7,6 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
-    WARNING,
     PreflightFacts,
     combine_host_checks,
 )
@@ -21,7 +20,6 @@ IPV6 = {"addresses": {"2001:db8::11": "eth0"}, "advertised": []}
 OF_HOSTS = combine_host_checks(
     _network_findings.check_kernel,
     _network_findings.check_proxy,
-    _network_findings.check_policy_engine,
     _network_findings.check_ipv6,
 )
 
@@ -68,8 +66,6 @@ def observed(*addresses, **network):
         ),
         ({"flannel_network": {"EnableNFTables": True}}, observed(abilities={"flannel_iptables": "it lacks X"}), ""),
         ({"cluster_network": "none"}, observed(abilities={"flannel_iptables": "it lacks X"}), ""),
-        ({}, {**observed(), "components": {"kube-network-policies": {}}}, "to enforce, or to none"),
-        ({"cluster_network_policy": "none"}, {**observed(), "components": {"kube-network-policies": {}}}, ""),
         (DUAL, observed(ipv6=IPV6), ""),
         (DUAL, observed(ipv6={**IPV6, "addresses": {}}), "no global IPv6 address"),
         (DUAL, observed(ipv6={**IPV6, "addresses": {"2001:db8::11": "eth1"}}), "same interface"),
@@ -103,25 +99,6 @@ def test_new_master_may_find_the_address_on_another_one():
         "m2": observed("192.0.2.12", virtual_address={**FREE, "managed": True}),
     }
     assert list(_network_findings.check_virtual_address(PreflightFacts(fact(**VIRTUAL), masters))) == []
-
-
-@pytest.mark.parametrize(
-    ("settings", "lister", "warns"),
-    [
-        ({}, "m1", True),
-        ({}, "w1", False),
-        ({"cluster_network_policy": "external"}, "m1", False),
-        ({"cluster_network": "none"}, "m1", False),
-        ({"cluster_network_policy": "enforce"}, "m1", False),
-        ({"cluster_network_policy": "enforce", "hosts": {"w1": {"node_ignores_network_policy": True}}}, "m1", True),
-    ],
-    ids=str,
-)
-def test_policies_without_effect_are_named(settings, lister, warns):
-    found = _network_findings.check_policies(
-        PreflightFacts(fact(**settings), {lister: observed(policies=["shop/deny"])})
-    )
-    assert ["shop/deny" in one.text for one in found if one.severity is WARNING] == [True] * warns
 
 
 @pytest.mark.parametrize(

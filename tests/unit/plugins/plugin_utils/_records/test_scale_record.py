@@ -130,14 +130,14 @@ def test_etcd_for_events_that_cannot_work_is_refused(settings, named):
     ("is_new", "abilities"),
     [(True, []), (True, ["nftables"]), (True, ["nftables", "policies"]), (False, ["nftables", "policies"])],
 )
-def test_only_a_new_cluster_gets_what_its_kernels_can_do(store, is_new, abilities):
+def test_running_cluster_gets_only_policies_from_its_kernels(store, is_new, abilities):
     if not is_new:
         make_keys(store)
     found, _problems = _scale_record.with_scale(inventory(), store, abilities=abilities)
     _scale_record.record(store, _topology.build_topology(found), apply=True)
     make_keys(store)
     later = topology(store)["scale"]
-    assert [name for name in ("nftables", "policies") if later[name]] == (abilities if is_new else [])
+    assert [name for name in ("nftables", "policies") if later[name]] == (abilities if is_new else ["policies"])
     assert later["merged_eviction"] is is_new
     assert later["pool_checks"] is is_new
 
