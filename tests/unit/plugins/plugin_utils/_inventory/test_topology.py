@@ -153,7 +153,7 @@ def test_stacked_cluster() -> None:
             "abilities": {"flannel_iptables": True, "iptables": True},
         },
         "peer_url": "https://192.0.2.11:2380",
-        "kinds": ["etcd", "master", "node"],
+        "kinds": ["etcd", "master", "node", "etcd_balancer"],
         "zone": "a",
         "region": "",
         "labels": {},
