@@ -28,16 +28,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-registries: "{{ container_runtime_registries | quorate.kubernetes.as_declared('container_runtime_registries') }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The list or mapping.
-  type: raw
-"""
-
 from collections.abc import Callable
 from typing import Any
 

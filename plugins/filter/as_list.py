@@ -23,16 +23,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-converted: "{{ 'a,b' | quorate.kubernetes.as_list }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The list.
-  type: list
-"""
-
 from collections.abc import Callable
 from typing import Any
 

@@ -23,16 +23,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-converted: "{{ '{a: 1}' | quorate.kubernetes.as_mapping }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The mapping.
-  type: dict
-"""
-
 from collections.abc import Callable
 from typing import Any
 

@@ -24,17 +24,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-files: "{{ ['node', 'worker'] | quorate.kubernetes.distribution_files }}"
-"""
-
-RETURN = r"""
-_value:
-  description: Files of a component, as M(quorate.kubernetes.components) takes them.
-  type: list
-  elements: dict
-"""
-
 from collections.abc import Callable, Collection
 from typing import Any
 

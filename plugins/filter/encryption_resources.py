@@ -29,18 +29,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-resources: "{{ ['secrets'] | quorate.kubernetes.encryption_resources(providers=providers) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The key C(resources) of the configuration.
-  type: list
-  elements: dict
-  sample: [{resources: ["*.*"], providers: [{identity: {}}, {secretbox: {keys: []}}]}]
-"""
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

@@ -50,19 +50,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-report: >-
-  {{ {'m3': 's1'} | quorate.kubernetes.healing_report(directory=inventory_dir, advice=[], unreachable_masters=[], differing_masters=[], check_mode=false) }}
-"""
-
-RETURN = r"""
-_value:
-  description: The paragraphs of the report.
-  type: list
-  elements: str
-  sample: ["etcd is healed: s1 has taken the place of m3.", "Reset a replaced host before you use it again."]
-"""
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

@@ -28,18 +28,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-report: "{{ [] | quorate.kubernetes.history_report(most=20) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The lines of the report.
-  type: list
-  elements: str
-  sample: ["2026-03-02T09:15:00Z site, by anna on laptop", "  changed certificates on m1", "  finished at 2026-03-02T09:16:10Z"]
-"""
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

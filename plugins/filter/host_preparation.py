@@ -42,18 +42,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-lacks: >-
-  {{ cluster_topology | quorate.kubernetes.host_preparation(host=inventory_hostname, observation=observation, packages=node_packages, networks=[]) }}
-"""
-
-RETURN = r"""
-_value:
-  description: The C(packages) to install, the C(networks) that the firewall still blocks, the C(commands) that open it, and sentences in C(plan).
-  type: dict
-  sample: {packages: [ipset], networks: [], commands: [], plan: ["Packages to install: ipset"]}
-"""
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

@@ -32,18 +32,6 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-archives: "{{ cluster_topology | quorate.kubernetes.image_archives(host=inventory_hostname) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: Paths on the node.
-  type: list
-  elements: str
-  sample: [/opt/quorate/pause/3.10/pause.tar, /opt/quorate/coredns/1.14.7/coredns.tar]
-"""
-
 from collections.abc import Callable
 from typing import Any
 

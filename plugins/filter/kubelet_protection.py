@@ -37,16 +37,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-settings: "{{ {'memory': '1Gi'} | quorate.kubernetes.kubelet_protection(graceful_shutdown=true, config={}, flags={}) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: A part of a KubeletConfiguration.
-  type: dict
-"""
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

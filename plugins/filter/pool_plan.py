@@ -42,20 +42,6 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-plan: "{{ cluster_nodes.nodes | quorate.kubernetes.pool_plan(pools=cluster_topology.pools, revisions=published.revisions) }}"
-"""
-
-RETURN = r"""
-_value:
-  description:
-    - C(batches) has lists of the ready nodes that get the revision, and C(not_ready) the others that lack it.
-    - C(canaries) has the nodes that have to pass the smoke test. Each is a batch of its own.
-    - C(properties) has the nodes whose labels or taints differ, as M(quorate.kubernetes.node) takes them.
-    - C(without_pool) has the nodes of pools that are not among O(pools).
-  type: dict
-"""
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Optional
 

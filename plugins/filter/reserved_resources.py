@@ -33,16 +33,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-reserved: "{{ ['master', 'node'] | quorate.kubernetes.reserved_resources(memory_class=8, cpus=4) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The amounts, as C(kubeReserved) of kubelet has them.
-  type: dict
-"""
-
 from collections.abc import Callable, Collection
 from typing import Any
 

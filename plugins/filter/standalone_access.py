@@ -22,17 +22,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-objects: "{{ cluster_topology | quorate.kubernetes.standalone_access }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The objects.
-  type: list
-  elements: dict
-"""
-
 from collections.abc import Callable
 from typing import Any
 

@@ -27,16 +27,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-certificates: "{{ {} | quorate.kubernetes.standalone_certificates(node='w1') }}"
-"""
-
-RETURN = r"""
-_value:
-  description: All certificates, by the kind of host.
-  type: dict
-"""
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -43,17 +43,6 @@ options:
     default: {}
 """
 
-EXAMPLES = r"""
-ports: "{{ cluster_topology | quorate.kubernetes.tls_ports(host='w1', certificates=ansible_facts.host_observation.certificates) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The path of the certificate, by address and port.
-  type: dict
-  sample: {"192.0.2.21:10250": /etc/kubernetes/kubelet/serving.crt}
-"""
-
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 

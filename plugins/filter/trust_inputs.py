@@ -27,17 +27,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-files: "{{ node_trusted_cas | quorate.kubernetes.trust_inputs('/etc/containerd') }}"
-"""
-
-RETURN = r"""
-_value:
-  description: Files of a component, as M(quorate.kubernetes.components) takes them. There are none without CAs.
-  type: list
-  elements: dict
-"""
-
 from collections.abc import Callable
 from typing import Any
 

@@ -22,16 +22,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-cas: "{{ node_trusted_cas | quorate.kubernetes.trusted_cas }}"
-"""
-
-RETURN = r"""
-_value:
-  description: Each certificate by its file name.
-  type: dict
-"""
-
 from collections.abc import Callable
 from typing import Any
 

@@ -37,16 +37,6 @@ options:
     default: {}
 """
 
-EXAMPLES = r"""
-content: "{{ settings | quorate.kubernetes.upload_config(path='backups/production', member='m1', keep=30) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The content of the file.
-  type: str
-"""
-
 import json
 from collections.abc import Callable, Mapping
 from typing import Any

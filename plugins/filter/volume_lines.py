@@ -26,16 +26,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-text: "{{ cluster_nodes.volumes | quorate.kubernetes.volume_lines(['w1']) }}"
-"""
-
-RETURN = r"""
-_value:
-  description: The lines as one text. It is empty if these hosts have no volumes.
-  type: str
-"""
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 

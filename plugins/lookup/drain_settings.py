@@ -33,23 +33,6 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-- name: Drain two nodes, each with its own settings
-  quorate.kubernetes.node:
-    nodes: "{{ drain.nodes }}"
-    state: drained
-    wait_timeout: "{{ drain.timeout }}"
-  vars:
-    drain: "{{ lookup('quorate.kubernetes.drain_settings', ['w1', 'web-1'], nodes=cluster_nodes.nodes) }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: For each batch, C(nodes) for M(quorate.kubernetes.node), and the longest C(timeout) of these nodes.
-  type: list
-  elements: dict
-"""
-
 from typing import Any, Optional
 
 from ansible.errors import AnsibleLookupError

@@ -15,19 +15,6 @@ extends_documentation_fragment:
   - quorate.kubernetes._internal.lookup
 """
 
-EXAMPLES = r"""
-- name: Say whether the nodes of pools are drained
-  ansible.builtin.debug:
-    msg: "{{ lookup('quorate.kubernetes.drains_pools') }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: Whether they are drained.
-  type: list
-  elements: bool
-"""
-
 from typing import Any, Optional
 
 from ansible.plugins.lookup import LookupBase

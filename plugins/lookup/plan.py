@@ -30,22 +30,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Restart nodes
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'order.restart_nodes.hosts') }}"
-  serial: "{{ lookup('quorate.kubernetes.plan', 'order.restart_nodes.batches') }}"
-  tasks:
-    - name: Show the step of the node
-      ansible.builtin.debug:
-        msg: "{{ lookup('quorate.kubernetes.plan', 'order.node_steps', inventory_hostname).text }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: The value of the field.
-  type: raw
-"""
-
 from typing import Any, Optional
 
 from ansible.errors import AnsibleLookupError

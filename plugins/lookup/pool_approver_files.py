@@ -22,17 +22,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-files: "{{ query('quorate.kubernetes.pool_approver_files', '/opt/quorate/pool-approver') }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: Each file with C(path) and C(content), as M(quorate.kubernetes.components) takes it.
-  type: list
-  elements: dict
-"""
-
 from typing import Any, Optional
 
 from ansible.plugins.lookup import LookupBase

@@ -33,21 +33,6 @@ options:
       once: All steps, for the one host that takes them for the whole play.
 """
 
-EXAMPLES = r"""
-- name: Change etcd
-  hosts: "{{ lookup('quorate.kubernetes.steps', 'etcd', want='hosts') }}"
-  tasks:
-    - name: Show its steps
-      ansible.builtin.debug:
-        msg: "{{ lookup('quorate.kubernetes.steps', 'etcd', want='in_order') | map(attribute='title') }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: The names of the hosts, or the steps.
-  type: list
-"""
-
 from collections.abc import Mapping, Sequence
 from typing import Any, Optional
 

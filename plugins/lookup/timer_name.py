@@ -39,21 +39,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Show the name of the timer for backups
-  ansible.builtin.debug:
-    msg: >-
-      {{ lookup('quorate.kubernetes.timer_name', 'quorate-backup',
-      service=service, sources=ansible_inventory_sources, directory=cluster_topology.directory) }}
-"""
-
-RETURN = r"""
-_raw:
-  description: The name of each timer.
-  type: list
-  elements: str
-"""
-
 from typing import Any, Optional
 
 from ansible.errors import AnsibleLookupError

@@ -22,19 +22,6 @@ options:
     elements: str
 """
 
-EXAMPLES = r"""
-- name: Show the canaries that stay cordoned
-  ansible.builtin.debug:
-    msg: "{{ query('quorate.kubernetes.untested_canaries', *cluster.canaries) }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: The names of the hosts in the inventory.
-  type: list
-  elements: str
-"""
-
 from typing import Any, Optional
 
 from ansible.plugins.lookup import LookupBase

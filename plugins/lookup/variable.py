@@ -34,19 +34,6 @@ options:
     default: []
 """
 
-EXAMPLES = r"""
-- name: Show the admission plugins as a list, also if an INI file has them as text
-  ansible.builtin.debug:
-    msg: "{{ query('quorate.kubernetes.variable', 'masters_admission_plugins', topology=cluster_topology) | first }}"
-"""
-
-RETURN = r"""
-_raw:
-  description: The value of each variable.
-  type: list
-  elements: raw
-"""
-
 from typing import Any, Optional
 
 from ansible.errors import AnsibleLookupError

@@ -44,27 +44,7 @@ options:
     default: 300
 """
 
-EXAMPLES = r"""
-- name: Read the records
-  quorate.kubernetes.addon_records:
-"""
-
-RETURN = r"""
-objects:
-  description: The deleted objects, as M(quorate.kubernetes.manifests) returns them.
-  returned: success
-  type: list
-  elements: dict
-observation:
-  description: The section C(addons) of the fact C(host_observation).
-  returned: if an API server responds
-  type: dict
-waiting:
-  description: What was not deleted or not healthy when the time was over, and why.
-  returned: success or when waiting failed
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import dataclasses
 import functools

@@ -29,35 +29,6 @@ options:
     description: Whether pods can run, so that it may wait for them.
     type: bool
     default: true
-seealso:
-  - module: quorate.kubernetes.manifests
 """
 
-EXAMPLES = r"""
-- name: Apply the add-ons
-  quorate.kubernetes.addons:
-"""
-
-RETURN = r"""
-addons:
-  description: The add-ons of the inventory, in their order.
-  returned: with V(fetched) and V(present)
-  type: list
-  elements: str
-  sample: [coredns, storage, shop]
-kube_versions:
-  description: The C(kubeVersion) of the chart, for each release that V(present) would install or upgrade.
-  returned: with V(inspected)
-  type: dict
-  sample: {shop/shop: "< 1.37.0-0"}
-types:
-  description: Each C(api_version) and C(kind) of the manifests, with the C(places) that have it.
-  returned: with V(inspected)
-  type: list
-  elements: dict
-unread:
-  description: The add-ons that could not be inspected, and why.
-  returned: with V(inspected)
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -69,34 +69,7 @@ options:
       forgotten: Back up the record and the copies.
 """
 
-EXAMPLES = r"""
-- name: Stop the static pod of etcd
-  quorate.kubernetes.adopted_host:
-    state: vacated
-    part: etcd
-    host: "{{ __adopt_host }}"
-"""
-
-RETURN = r"""
-plan:
-  description: The steps.
-  returned: success
-  type: list
-  elements: str
-observed:
-  description: The record, and what the next steps depend on.
-  returned: with O(state=observed)
-  type: dict
-restarted:
-  description: The containers that have got another ID while the node moved.
-  returned: with O(state=settled)
-  type: list
-  elements: str
-kubelet_started:
-  description: When kubelet has started, in seconds since the epoch.
-  returned: with O(state=reinstated)
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from collections.abc import Mapping
 from typing import Any

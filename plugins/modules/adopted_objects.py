@@ -57,25 +57,7 @@ options:
     default: 180
 """
 
-EXAMPLES = r"""
-- name: End kube-proxy on one node
-  quorate.kubernetes.adopted_objects:
-    state: vacated
-    node: w1
-    daemon_sets: [kube-system/kube-proxy]
-"""
-
-RETURN = r"""
-waiting:
-  description: What is still missing.
-  returned: success
-  type: list
-  elements: str
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from typing import Any
 

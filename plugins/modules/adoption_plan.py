@@ -42,16 +42,4 @@ options:
     type: path
 """
 
-EXAMPLES = r"""
-- name: Decide which hosts go back to kubeadm
-  quorate.kubernetes.adoption_plan:
-    goal: rollback
-  run_once: true
-"""
-
-RETURN = r"""
-adoption:
-  description: The plan. C(plugins/plugin_utils/_adoption/_plan.py) describes its fields.
-  returned: unless O(goal=preflight)
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -33,24 +33,7 @@ options:
     default: 60
 """
 
-EXAMPLES = r"""
-- name: Find pods that have to be restarted
-  quorate.kubernetes.api_clients_info:
-  register: clients
-"""
-
-RETURN = r"""
-workloads:
-  description: Workloads whose pods have started before their namespace had the current bundle.
-  returned: success
-  type: list
-  elements: str
-  sample: [shop/deployment/web]
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from collections.abc import Iterable, Mapping
 from typing import Any

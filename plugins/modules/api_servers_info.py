@@ -53,23 +53,7 @@ options:
     default: 0
 """
 
-EXAMPLES = r"""
-- name: Check that the other API servers are ready before this one is restarted
-  quorate.kubernetes.api_servers_info:
-    servers:
-      m2: https://192.0.2.12:6443
-      m3: https://192.0.2.13:6443
-    required: true
-    wait: 30
-"""
-
-RETURN = r"""
-servers:
-  description: Each API server by name, with the reason why it is not ready. The reason is empty if it is ready.
-  returned: always
-  type: dict
-  sample: {m2: "", m3: "https://192.0.2.13:6443/readyz answers nothing: ConnectionRefusedError: [Errno 111] Connection refused"}
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import json
 from collections.abc import Mapping

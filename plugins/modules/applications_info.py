@@ -24,7 +24,7 @@ options:
       - When the task runs.
     type: str
     choices:
-      before: Before pods are stopped. Only the first such task of a run reads RV(ready). In check mode, each one predicts RV(downtime).
+      before: Before pods are stopped. Only the first such task of a run reads C(ready). In check mode, each one predicts C(downtime).
       after: At the end of the run. It waits for the applications that were ready before.
     default: before
   drained_nodes:
@@ -45,7 +45,7 @@ options:
     default: []
   wait_ready:
     description:
-      - The applications to wait for, as in RV(ready). The action plugin sets it.
+      - The applications to wait for, as in C(ready). The action plugin sets it.
     type: list
     elements: str
     default: []
@@ -56,36 +56,7 @@ options:
     default: 60
 """
 
-EXAMPLES = r"""
-- name: Read which applications are ready
-  quorate.kubernetes.applications_info:
-
-- name: Wait until they are ready again
-  quorate.kubernetes.applications_info:
-    moment: after
-"""
-
-RETURN = r"""
-ready:
-  description: The applications whose pods are all ready.
-  returned: with O(moment=before), if the API was read
-  type: list
-  elements: str
-  sample: [Deployment shop/web]
-downtime:
-  description: Why each application would have no ready pod, by its name.
-  returned: with O(moment=before), if the API was read
-  type: dict
-waiting:
-  description: The applications of O(wait_ready) that are not ready, each with the number of its ready pods.
-  returned: with O(moment=after), if the API was read
-  type: list
-  elements: str
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -94,11 +94,11 @@ options:
     type: path
   trial_version:
     description:
-      - Internal. A second version of Kubernetes, of which masters get the control plane.
+      - A second version of Kubernetes, of which masters get the control plane.
     type: str
   unpacked_bundle:
     description:
-      - Internal. An unpacked bundle on the control node. It replaces O(directory), and its files must have the checksums of its manifest.
+      - An unpacked bundle on the control node. It replaces O(directory), and its files must have the checksums of its manifest.
     type: path
   cache:
     description:
@@ -215,65 +215,9 @@ options:
     type: path
 notes:
   - Hosts with the architectures amd64 and arm64 are supported.
-seealso:
-  - module: quorate.kubernetes.host_facts
 """
 
-EXAMPLES = r"""
-- name: Install etcd from a local directory
-  quorate.kubernetes.artifacts:
-    packages:
-      etcd:
-        files:
-          etcd: {}
-          etcdctl: {link: true}
-    versions:
-      etcd: 3.7.3
-    source: directory
-    directory: /srv/artifacts
-    lock_file: "{{ inventory_dir }}/artifacts.lock.txt"
-
-- name: Let the host download etcd from a mirror
-  quorate.kubernetes.artifacts:
-    packages:
-      etcd:
-        version: 3.7.3
-        files:
-          etcd: {kinds: [etcd]}
-    kinds: [etcd, master]
-    source: mirror
-    mirror: https://mirror.example.org/kubernetes
-    delivery: pull
-    lock_file: "{{ inventory_dir }}/artifacts.lock.txt"
-"""
-
-RETURN = r"""
-plan:
-  description: What was changed, or would be in check mode, one line for each file or link.
-  returned: always
-  type: list
-  elements: str
-  sample: ["+ /opt/quorate/etcd/3.7.3/etcd (sha256 3c5e2d1f9a0b..., 24 MB)", "+ /usr/local/bin/etcdctl -> /opt/quorate/etcd/3.7.3/etcdctl"]
-sent:
-  description: Size in bytes of the bundle that was sent.
-  returned: when something was installed
-  type: int
-  sample: 8123456
-executions:
-  description: How many times a module was executed on the host.
-  returned: always
-  type: int
-  sample: 1
-observation:
-  description: State of the artifacts after the task, to be merged into the fact C(host_observation).
-  returned: when something was installed
-  type: dict
-  contains:
-    artifacts:
-      description: SHA-256 of each file and C(link:TARGET) of each link, by path.
-      returned: always
-      type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import os
 from typing import Any

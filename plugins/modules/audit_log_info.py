@@ -30,30 +30,7 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Find the clients of a beta API
-  quorate.kubernetes.audit_log_info:
-    path: /var/log/kubernetes/kube-apiserver/audit.log
-    apis: [{api_version: networking.k8s.io/v1beta1, plural: servicecidrs}]
-  register: audit
-"""
-
-RETURN = r"""
-clients:
-  description: Each C(user) with its C(agent), the C(api) that it has called, and the time of its C(last) request.
-  returned: success
-  type: list
-  elements: dict
-since:
-  description: The time at which the oldest part that was read begins. Empty if no event was read.
-  returned: success
-  type: str
-unread:
-  description: What could not be read, and why.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import glob
 import json

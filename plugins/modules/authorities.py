@@ -77,39 +77,6 @@ options:
     default: false
 requirements:
   - cryptography >= 42 on the control node
-seealso:
-  - module: quorate.kubernetes.certificates
-  - plugin: quorate.kubernetes.pki_secret
-    plugin_type: lookup
 """
 
-EXAMPLES = r"""
-- name: Create missing authorities
-  quorate.kubernetes.authorities:
-    pki_directory: "{{ inventory_dir }}/pki"
-    hosts: "{{ cluster_topology.hosts | list }}"
-"""
-
-RETURN = r"""
-plan:
-  description: What was created, or would be in check mode, one sentence each.
-  returned: success
-  type: list
-  elements: str
-  sample: ["make /home/me/inventory/pki/etcd/ca.key"]
-ansible_facts:
-  description: Public data of the authorities.
-  returned: success
-  type: dict
-  contains:
-    pki_authorities:
-      description:
-        - For each authority C(trusted), C(issuer_fingerprint), C(not_after) and C(chain_digest). C(trusted) is the bundle that hosts trust.
-          C(issuer_fingerprint) is the SHA-256 of the signing certificate, and C(not_after) its last day. C(chain_digest) changes with the bundle for
-          programs that need the full chain, such as pods.
-        - For C(service_account) only C(trusted), the public keys that verify tokens.
-        - The values are empty in check mode if the authority does not exist yet.
-      returned: success
-      type: dict
-      sample: {etcd: {trusted: "-----BEGIN CERTIFICATE-----...", issuer_fingerprint: 5d0c..., not_after: "2036-11-18", chain_digest: 7a31...}}
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -59,27 +59,4 @@ options:
     type: path
 """
 
-EXAMPLES = r"""
-- name: Check the backup
-  quorate.kubernetes.backup_check:
-    snapshot: snapshots/20261121T120003Z.db
-    archive: snapshots/20261121T120000Z.pki.vault
-    passphrase: "{{ pki_archive_passphrase }}"
-    pki_directory: "{{ pki_directory }}"
-  run_once: true
-"""
-
-RETURN = r"""
-backup:
-  description: What was saved, as M(quorate.kubernetes.cluster_records) takes it. V(whole), V(snapshot) without its keys, or V(none).
-  returned: success
-  type: str
-has_volumes:
-  description: Internal. Whether the snapshot has PersistentVolumes.
-  returned: if the snapshot was read
-  type: bool
-problem:
-  description: Why the run has to fail after it has recorded this. Empty if it need not.
-  returned: success
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -43,22 +43,6 @@ options:
     type: str
     required: true
     choices: [command, copy, file, lineinfile, package, ping, reboot, slurp, systemd_service, wait_for_connection]
-seealso:
-  - module: quorate.kubernetes.fact_check
 """
 
-EXAMPLES = r"""
-- name: Delete the etcd keys
-  quorate.kubernetes.builtin:
-    module: file
-    arguments:
-      path: /etc/etcd
-      state: absent
-"""
-
-RETURN = r"""
-msg:
-  description: The message of O(module). Its other return values are returned too, except C(ansible_facts).
-  returned: if O(module) returns one
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -21,7 +21,7 @@ extends_documentation_fragment:
 attributes:
   check_mode:
     support: partial
-    details: Nothing is downloaded, so newer Python packages and changes in RV(staging) are not noticed.
+    details: Nothing is downloaded, so newer Python packages and changes in C(staging) are not noticed.
   diff_mode: {support: full}
   idempotent: {support: full}
 options:
@@ -34,33 +34,12 @@ options:
     required: true
   state:
     description:
-      - V(prepared) only checks the options and the tools, and creates RV(staging).
-      - V(archive) writes the archive, with all files of RV(staging).
+      - V(prepared) only checks the options and the tools, and creates C(staging).
+      - V(archive) writes the archive, with all files of C(staging).
       - V(directory) stores only the official binaries and the image archives, in the layout of C(artifacts_directory).
     type: str
     choices: [prepared, archive, directory]
     default: archive
 """
 
-EXAMPLES = r"""
-- name: Write the bundle
-  quorate.kubernetes.bundle:
-    path: /srv/bundle.tar
-"""
-
-RETURN = r"""
-plan:
-  description: What differs from the former archive or directory.
-  returned: unless O(state=prepared)
-  type: list
-  elements: str
-report:
-  description: Lines for the user.
-  returned: unless O(state=prepared)
-  type: list
-  elements: str
-staging:
-  description: A directory for further content. It is deleted when the run ends.
-  returned: with O(state=prepared)
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

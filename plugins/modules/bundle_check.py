@@ -33,16 +33,4 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Check the bundle
-  quorate.kubernetes.bundle_check:
-    path: /srv/bundle.tar
-"""
-
-RETURN = r"""
-report:
-  description: Lines for the user.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -52,30 +52,7 @@ options:
     type: path
 """
 
-EXAMPLES = r"""
-- name: Install haproxy without a network
-  quorate.kubernetes.bundled_packages:
-    bundle: /srv/bundle
-    names: [haproxy]
-"""
-
-RETURN = r"""
-has_repositories:
-  description: Whether the bundle has the packages of any distribution. If not, the host was not contacted.
-  returned: success
-  type: bool
-plan:
-  description: A line for each package that changes.
-  returned: success
-  type: list
-  elements: str
-  sample: [install haproxy 3.0.11-1]
-packages:
-  description: Their names.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import base64
 import contextlib

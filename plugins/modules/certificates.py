@@ -214,48 +214,7 @@ requirements:
   - cryptography >= 42 on the control node
 """
 
-EXAMPLES = r"""
-- name: Issue a certificate for a web server
-  quorate.kubernetes.certificates:
-    pki_directory: "{{ inventory_dir }}/pki"
-    certificates:
-      - path: /etc/hello/server.crt
-        authority: kubernetes
-        common_name: "{{ inventory_hostname }}"
-        dns: ["{{ inventory_hostname }}"]
-        addresses: ["{{ ansible_host }}"]
-        usages: [server]
-    trust:
-      - path: /etc/hello/ca.crt
-        authorities: [kubernetes]
-"""
-
-RETURN = r"""
-plan:
-  description: What was done, or would be in check mode, one sentence each.
-  returned: success
-  type: list
-  elements: str
-  sample: ["renew /etc/etcd/pki/server.crt: names differ (+192.0.2.9)"]
-signed:
-  description: Serial number and last day of each certificate that was signed, by its path. Empty if only other files changed.
-  returned: when something was installed
-  type: dict
-  sample: {/etc/etcd/pki/server.crt: {serial: 3cc91cdd6cef, not_after: "2027-11-21"}}
-executions:
-  description: How many times a module was executed on the host.
-  returned: success
-  type: int
-  sample: 2
-observation:
-  description: State of the certificates after the task, to be merged into the fact C(host_observation).
-  returned: when the host was contacted
-  type: dict
-requests:
-  description: Signing requests by path of the certificate, and whether each is for a new key.
-  returned: when O(state=requested)
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import dataclasses
 from typing import Any, Optional

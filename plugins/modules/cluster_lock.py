@@ -52,19 +52,6 @@ options:
       - Whether O(state=held) waits for claims that may return, such as that of a host that has rebooted.
     type: bool
     default: true
-seealso:
-  - module: quorate.kubernetes.history_info
 """
 
-EXAMPLES = r"""
-- name: Check that this run still holds the run lock
-  quorate.kubernetes.cluster_lock:
-    state: held
-"""
-
-RETURN = r"""
-enough:
-  description: Whether the run needs to ask no further host.
-  returned: always
-  type: bool
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -40,27 +40,14 @@ options:
     default: ''
   volume_probe:
     description:
-      - Internal. With O(backup), what M(quorate.kubernetes.cluster_info) has found about the backups of volumes. Without a result, the former one stays.
+      - With O(backup), what M(quorate.kubernetes.cluster_info) has found about the backups of volumes. Without a result, the former one stays.
     type: dict
     default: {}
   required:
     description:
-      - Internal. Whether to fail unless most masters and members have stored the records, or all that answer.
+      - Whether to fail unless most masters and members have stored the records, or all that answer.
     type: bool
     default: false
 """
 
-EXAMPLES = r"""
-- name: Store the records in the cluster
-  quorate.kubernetes.cluster_records:
-  run_once: true
-"""
-
-RETURN = r"""
-records:
-  description: The files of the records that the cluster has. Empty in check mode, and if the run has no lock.
-  returned: success
-  type: list
-  elements: str
-  sample: [artifacts.lock.txt]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -19,31 +19,6 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options: {}
-seealso:
-  - module: quorate.kubernetes.run_plan
 """
 
-EXAMPLES = r"""
-- name: Compare binaries, certificates and components
-  quorate.kubernetes.compare_host:
-  register: comparison
-"""
-
-RETURN = r"""
-differing:
-  description: The parts that differ. Binaries or certificates that differ are followed by all later parts, which may depend on them.
-  returned: success
-  type: list
-  elements: str
-  sample: [control_plane]
-phase:
-  description: V(verify) in the last check of a run, and V(apply) before its changes.
-  returned: success
-  type: str
-  sample: apply
-survey:
-  description: The number of the survey in the plan. The result does not count after another one.
-  returned: success
-  type: int
-  sample: 1
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -24,7 +24,7 @@ options:
     type: str
   also:
     description:
-      - Further findings about the host, each true or false. They are returned as RV(also), for M(quorate.kubernetes.run_plan).
+      - Further findings about the host, each true or false. They are returned as C(also), for M(quorate.kubernetes.run_plan).
     type: dict
     default: {}
   components:
@@ -35,14 +35,14 @@ options:
     required: true
   files:
     description:
-      - Files that belong to no component, such as those of a timer. RV(differing_files) has the result.
+      - Files that belong to no component, such as those of a timer. C(differing_files) has the result.
       - Each has a C(path), and its C(content) or C(template). Without both, the file has to be absent.
     type: list
     elements: dict
     default: []
   group:
     description:
-      - Prefix of a group that the host joins. The name of the group ends with RV(action), such as C(nodes_restart).
+      - Prefix of a group that the host joins. The name of the group ends with C(action), such as C(nodes_restart).
       - A host with no changes joins no such group.
     type: str
   groups:
@@ -51,50 +51,6 @@ options:
     type: list
     elements: str
     default: []
-seealso:
-  - module: quorate.kubernetes.components
-  - module: quorate.kubernetes.run_plan
 """
 
-EXAMPLES = r"""
-- name: Plan the control plane
-  quorate.kubernetes.component_plan:
-    components: "{{ my_components }}"
-    group: control_plane
-  changed_when: false
-  register: control_plane_plan
-"""
-
-RETURN = r"""
-action:
-  description:
-    - What happens to the host. V(restart) if a running component is restarted or stopped, V(start) for any other change, or V(unchanged).
-    - The value of O(action), if it is set.
-  returned: always
-  type: str
-  sample: restart
-actions:
-  description:
-    - What happens to each component that has to be changed. V(restart), V(stop), V(start), V(reload), V(repair), or V(update) if only its files change.
-    - V(repair) sets right what something else has changed in the pod network, while the component runs.
-  returned: always
-  type: dict
-  sample: {kube-apiserver: restart, kube-scheduler: start}
-also:
-  description: The findings of O(also).
-  returned: always
-  type: dict
-  sample: {store_network: true}
-differing_files:
-  description: The paths of O(files) that the host has with another content.
-  returned: always
-  type: list
-  elements: str
-  sample: [/etc/systemd/system/etcd-snapshot.timer]
-plan:
-  description: The steps in words. Do not parse them.
-  returned: always
-  type: list
-  elements: str
-  sample: ["write /etc/hello/index.html (content)", "restart hello.service (changed: /etc/hello/index.html)"]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -47,7 +47,7 @@ options:
         type: str
       data_directories:
         description:
-          - Internal. A component of the collection starts only when the file systems of these directories are mounted.
+          - A component of the collection starts only when the file systems of these directories are mounted.
         type: list
         elements: str
       user:
@@ -230,7 +230,7 @@ options:
   group:
     description:
       - Deprecated. Use M(quorate.kubernetes.component_plan).
-      - Unless RV(step) is V(keep), the host joins the group of this name followed by the step, such as C(nodes_change).
+      - Unless C(step) is V(keep), the host joins the group of this name followed by the step, such as C(nodes_change).
     type: str
   groups:
     description:
@@ -242,7 +242,7 @@ options:
   step:
     description:
       - Deprecated. Use M(quorate.kubernetes.component_plan).
-      - Replaces RV(step) in the name of O(group).
+      - Replaces C(step) in the name of O(group).
     type: str
   refusals:
     description:
@@ -255,94 +255,7 @@ notes:
   - Needs systemd.
 """
 
-EXAMPLES = r"""
-- name: Run a web server
-  quorate.kubernetes.components:
-    components:
-      - name: hello
-        unit: |
-          [Unit]
-          Description=Says hello
-
-          [Service]
-          ExecStart=/usr/bin/python3 -m http.server --bind 127.0.0.1 --directory /etc/hello 8000
-
-          [Install]
-          WantedBy=multi-user.target
-        directories:
-          - path: /etc/hello
-        files:
-          - path: /etc/hello/index.html
-            content: hello
-            restart: false
-        ready:
-          url: http://127.0.0.1:8000/
-"""
-
-RETURN = r"""
-plan:
-  description: The steps that were done, or would be in check mode, in words. Do not parse them.
-  returned: always
-  type: list
-  elements: str
-  sample: ["write /etc/hello/index.html (content)", "restart hello.service (changed: /etc/hello/index.html)"]
-actions:
-  description:
-    - What happens to each component that has to be changed. V(restart), V(stop), V(start), V(reload), V(repair), or V(update) if only its files change.
-    - V(repair) sets right what something else has changed in the pod network, while the component runs.
-  returned: always
-  type: dict
-  sample: {kube-apiserver: restart, kube-scheduler: start}
-reasons:
-  description: Why each running component is restarted. A reason names files and flags, but never their content.
-  returned: when the host was contacted
-  type: dict
-  sample: {kube-apiserver: "changed: flag --event-ttl"}
-repairs:
-  description: Internal. What is repaired while each component runs.
-  returned: when the host was contacted
-  type: dict
-  sample: {flanneld: the bridge cni0 is down}
-step:
-  description:
-    - Deprecated. Use RV(actions).
-    - V(keep) without changes, V(change) if a running component is restarted or stopped, and V(build) for other changes.
-  returned: success
-  type: str
-observation:
-  description: State of the components after the task, to be merged into the fact C(host_observation).
-  returned: when the host was contacted
-  type: dict
-executions:
-  description: V(0), because the fact C(host_observation) has shown that there are no changes.
-  returned: when the host was not contacted
-  type: int
-failure:
-  description: Which component failed, why, and whether its previous inputs were restored.
-  returned: failure
-  type: dict
-  contains:
-    component:
-      description: Name of the component.
-      type: str
-      returned: always
-    cause:
-      description: Why it was not ready.
-      type: str
-      returned: always
-    journal:
-      description: The lines of its journal that show the cause, or else the last ones.
-      type: str
-      returned: always
-    rolled_back:
-      description: Whether it runs again with its previous inputs.
-      type: bool
-      returned: always
-    put_back:
-      description: Deprecated name of RV(failure.rolled_back).
-      type: bool
-      returned: always
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import dataclasses
 from collections.abc import Mapping

@@ -39,33 +39,9 @@ options:
       - Seconds to wait until all components are ready. In check mode the module does not wait, because nothing was started.
     type: float
     default: 0
-seealso:
-  - module: quorate.kubernetes.components
 """
 
-EXAMPLES = r"""
-- name: Reboot the host
-  ansible.builtin.reboot:
-  register: rebooted
-
-- name: Wait until all components are ready
-  quorate.kubernetes.components_info:
-    required: true
-    stopped: "{{ rebooted.elapsed }}"
-    wait: 300
-"""
-
-RETURN = r"""
-components:
-  description: Each component by name, with the reason why it is not ready. The reason is empty if it is ready.
-  returned: always
-  type: dict
-  sample: {etcd: "", kubelet: the state of its unit is activating}
-observation:
-  description: The downtime of each component, to be merged into the fact C(host_observation).
-  returned: with O(stopped), if all components are ready
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import time
 from collections.abc import Mapping

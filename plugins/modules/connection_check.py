@@ -26,16 +26,4 @@ options:
     choices: [ports, network]
 """
 
-EXAMPLES = r"""
-- name: Check that the hosts reach each other
-  quorate.kubernetes.connection_check:
-    stage: ports
-  run_once: true
-"""
-
-RETURN = r"""
-left_out:
-  description: The reason for each new worker that has failed the check, if the run can go on without these.
-  returned: success
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

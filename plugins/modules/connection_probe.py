@@ -91,19 +91,7 @@ options:
     default: 0
 """
 
-EXAMPLES = r"""
-- name: Listen on the ports of new hosts
-  quorate.kubernetes.connection_probe:
-    stage: ports
-    step: begin
-"""
-
-RETURN = r"""
-answer:
-  description: The state of the host, or the outcomes of its attempts. C(plugins/module_utils/_connections/_model.py) has the fields.
-  returned: if the host has answered
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from typing import Any
 

@@ -55,18 +55,4 @@ options:
       written: Write the archive, and print what it has and lacks.
 """
 
-EXAMPLES = r"""
-- name: Write the archive
-  quorate.kubernetes.diagnosis:
-    state: written
-    directory: /tmp/diagnosis
-    pki_directory: "{{ inventory_dir }}/pki"
-  run_once: true
-"""
-
-RETURN = r"""
-path:
-  description: The archive.
-  returned: with O(state=written)
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

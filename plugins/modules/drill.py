@@ -99,34 +99,4 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Drill the latest backup of the control node
-  quorate.kubernetes.drill:
-    archive_directory: "{{ inventory_dir }}/snapshots"
-    archive_passphrase: "{{ pki_archive_passphrase }}"
-    pki_directory: "{{ inventory_dir }}/pki"
-    snapshot_directory: "{{ inventory_dir }}/snapshots"
-  run_once: true
-"""
-
-RETURN = r"""
-objects:
-  description: Number of the Kubernetes objects in the snapshot.
-  returned: success
-  type: int
-  sample: 1234
-snapshot:
-  description: Name of the snapshot.
-  returned: when it was found
-  type: str
-  sample: 20261121T120000Z.db
-source:
-  description: The backup storage or the directory that has the snapshot.
-  returned: when it was found
-  type: str
-statement:
-  description: What the drill has proved, a sentence each.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

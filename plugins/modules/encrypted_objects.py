@@ -40,23 +40,7 @@ options:
     default: []
 """
 
-EXAMPLES = r"""
-- name: Encrypt all Secrets with the new key
-  quorate.kubernetes.encrypted_objects:
-    resources: [secrets]
-"""
-
-RETURN = r"""
-objects:
-  description: Number of objects that were written again, or would be in check mode, by resource.
-  returned: success
-  type: dict
-  sample: {secrets: 42}
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from collections.abc import Iterable, Iterator
 from typing import Any

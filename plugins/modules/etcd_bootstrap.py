@@ -46,40 +46,6 @@ options:
         taken for members of this one.
     type: str
     required: true
-seealso:
-  - module: quorate.kubernetes.component_plan
 """
 
-EXAMPLES = r"""
-- name: Decide which members bootstrap a cluster
-  quorate.kubernetes.etcd_bootstrap:
-    cluster: m1=https://192.0.2.11:2380,m2=https://192.0.2.12:2380,m3=https://192.0.2.13:2380
-    data: /var/lib/etcd/member/wal
-    token: kubernetes-20261121
-  run_once: true
-  register: etcd_bootstrap_plan
-"""
-
-RETURN = r"""
-hosts:
-  description: The decision for each reachable etcd host, by its name.
-  returned: success
-  type: dict
-  contains:
-    action:
-      description:
-        - V(bootstrap) for a new cluster, V(keep) to start with the existing data, V(join), or V(refuse) if the host must not start etcd.
-        - Only hosts outside the play can have V(refuse). For a host of the play, the module fails instead.
-      returned: success
-      type: str
-      sample: bootstrap
-    reason: {description: Explains the decision, type: str, returned: success}
-    token:
-      description: The value of O(token), or the token of an interrupted bootstrap.
-      returned: success
-      type: str
-    returns:
-      description: Whether a host that joins may still be a member that is down. Such a host has to be started before others join.
-      returned: success
-      type: bool
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

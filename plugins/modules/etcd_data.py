@@ -62,24 +62,7 @@ options:
     default: /var/lib/quorate/etcd-copy
 """
 
-EXAMPLES = r"""
-- name: Make a snapshot from the data of the member
-  quorate.kubernetes.etcd_data:
-    directories: [/var/lib/etcd]
-    snapshot: true
-"""
-
-RETURN = r"""
-has_new_entries:
-  description: Whether the log has grown since this run has last read it.
-  returned: always
-  type: bool
-member:
-  description: The IDs of the member and its cluster, the end of its log, and the digest of the snapshot or why there is none. Empty without data.
-  returned: always
-  type: dict
-  sample: {cluster: 9f86d081884c7d65, member: 2c26b46b68ffc68f, term: 2, index: 4711, replaces: {}, sha256: 9f86d0...}
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import contextlib
 import hashlib

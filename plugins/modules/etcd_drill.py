@@ -70,25 +70,7 @@ options:
     default: 600
 """
 
-EXAMPLES = r"""
-- name: Check that the host has room for a drill, and make its directory
-  quorate.kubernetes.etcd_drill:
-    size: 20971552
-    state: prepared
-"""
-
-RETURN = r"""
-digests:
-  description: The SHA-256 of the value of each of O(names) that the throwaway etcd has.
-  returned: with O(state=drilled), outside check mode
-  type: dict
-  sample: {/registry/secrets/shop/database: 9f86d0...}
-objects:
-  description: Number of the Kubernetes objects in the throwaway etcd.
-  returned: with O(state=drilled), outside check mode
-  type: int
-  sample: 1234
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import base64
 import contextlib

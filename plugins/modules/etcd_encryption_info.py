@@ -17,34 +17,9 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._etcd
   - quorate.kubernetes._internal
-seealso:
-  - module: quorate.kubernetes.encrypted_objects
 """
 
-EXAMPLES = r"""
-- name: Count the values of each encryption key
-  quorate.kubernetes.etcd_encryption_info:
-  register: encryption
-"""
-
-RETURN = r"""
-keys:
-  description: Number of values for each key.
-  returned: success
-  type: dict
-  sample: {key-5a9f6e3f: 42}
-unencrypted:
-  description: Number of values without encryption.
-  returned: success
-  type: int
-  sample: 310
-paths:
-  description: Paths below C(/registry/) of resources with encrypted values, for the module M(quorate.kubernetes.encrypted_objects).
-  returned: success
-  type: list
-  elements: str
-  sample: [secrets]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import base64
 import json

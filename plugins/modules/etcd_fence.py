@@ -25,19 +25,7 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Keep the members of the former cluster from starting
-  quorate.kubernetes.etcd_fence:
-    clusters: [9f86d081884c7d65]
-"""
-
-RETURN = r"""
-plan:
-  description: What was recorded, or would be in check mode.
-  returned: always
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import json
 from typing import Any

@@ -41,17 +41,17 @@ options:
     default: {}
   has_hook:
     description:
-      - Whether the hook C(new_spare) can make spares. If so, a lack of spares is not an error, and RV(machines) says which to make.
+      - Whether the hook C(new_spare) can make spares. If so, a lack of spares is not an error, and C(machines) says which to make.
     type: bool
     default: false
   in_maintenance:
     description:
-      - Internal. The hosts that are out for maintenance, each with the time since when. While a member is, none is replaced.
+      - The hosts that are out for maintenance, each with the time since when. While a member is, none is replaced.
     type: dict
     default: {}
   key:
     description:
-      - With O(state=provided), the key of the machine, from RV(machines).
+      - With O(state=provided), the key of the machine, from C(machines).
     type: str
     default: ""
   members:
@@ -62,7 +62,7 @@ options:
     default: []
   own_group:
     description:
-      - Whether the inventory has a group C(etcd). RV(advice) depends on it.
+      - Whether the inventory has a group C(etcd). C(advice) depends on it.
     type: bool
     default: true
   pairs:
@@ -84,7 +84,7 @@ options:
     default: 0
   rejoin:
     description:
-      - With O(state=rejoining) and O(state=rejoined), the result RV(rejoin).
+      - With O(state=rejoining) and O(state=rejoined), the result C(rejoin).
     type: dict
     default: {}
   remember:
@@ -128,81 +128,6 @@ options:
       - Results of M(quorate.kubernetes.etcd_info) from the host of each member. Each must query only the endpoint of its own member.
     type: dict
     default: {}
-seealso:
-  - module: quorate.kubernetes.etcd_member
 """
 
-EXAMPLES = r"""
-- name: Query the member of this host
-  quorate.kubernetes.etcd_info:
-    required: false
-  ignore_unreachable: true
-  register: etcd_view
-
-- name: Decide whether a member is replaced
-  quorate.kubernetes.etcd_healing:
-    directory: "{{ inventory_dir }}"
-    members: "{{ cluster_topology.etcd }}"
-    spares: "{{ cluster_topology.etcd_spares }}"
-    replaced: "{{ cluster_topology.etcd_replaced }}"
-    views: "{{ dict(cluster_topology.etcd | zip(cluster_topology.etcd | map('extract', hostvars) | map(attribute='etcd_view', default={}))) }}"
-  run_once: true
-"""
-
-RETURN = r"""
-decision:
-  description:
-    - C(action) is the decision, C(reason) explains it, and C(members) are the members concerned.
-    - V(nothing) means that no member is dead. V(wait) means that a later call may decide otherwise. V(heal) means that the members are healed now.
-    - V(cancel) means that members are running again whose replacement was not finished. Call O(state=cancelled) then.
-    - A task that uses the alias C(pause) or O(state=forgotten) gets V(forget) instead of V(cancel).
-    - V(refuse) means that a user has to solve the problem first.
-  returned: with O(state=decided) and O(state=cancelled)
-  type: dict
-  sample: {action: wait, reason: "No answer from e2 for 60 s. A member is replaced after 300 s.", members: [e2]}
-dead:
-  description: With the action V(heal), the members that spares replace.
-  returned: with O(state=decided) and O(state=cancelled)
-  type: list
-  elements: str
-rejoin:
-  description: With the action V(heal), the members with damaged data that join again on their hosts, by their component.
-  returned: with O(state=decided) and O(state=cancelled)
-  type: dict
-  sample: {etcd: [m3]}
-unreachable_members:
-  description: Names of the members whose hosts are unreachable.
-  returned: with O(state=decided) and O(state=cancelled)
-  type: list
-  elements: str
-silent:
-  description: Deprecated name of RV(unreachable_members).
-  returned: with O(state=decided) and O(state=cancelled)
-  type: list
-  elements: str
-voters:
-  description: Names of the voters.
-  returned: with O(state=decided) and O(state=cancelled)
-  type: list
-  elements: str
-promoted:
-  description: Spares among RV(voters) whose replacement was interrupted after their promotion, and is finished now.
-  returned: with O(state=decided) and O(state=cancelled)
-  type: list
-  elements: str
-machines:
-  description: The spares to make first, each with the dead C(member) and a C(key) that is the same in every call.
-  returned: with O(state=decided) and O(state=cancelled)
-  type: list
-  elements: dict
-advice:
-  description: What to change in the inventory, one line each.
-  returned: with O(state=begun)
-  type: list
-  elements: str
-plan:
-  description: What was recorded, or would be in check mode, one sentence each.
-  returned: always
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

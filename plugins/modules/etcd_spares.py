@@ -32,27 +32,6 @@ options:
     type: list
     elements: str
     required: true
-seealso:
-  - module: quorate.kubernetes.etcd_healing
 """
 
-EXAMPLES = r"""
-- name: Choose a spare for the member e2
-  quorate.kubernetes.etcd_spares:
-    data: /var/lib/etcd/member
-    dead: [e2]
-  run_once: true
-  register: spares
-"""
-
-RETURN = r"""
-resumes:
-  description: Whether an earlier run has recorded a replacement that the inventory does not have yet.
-  returned: success
-  type: bool
-pairs:
-  description: The spare for each dead member.
-  returned: success
-  type: dict
-  sample: {e2: s1}
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -51,33 +51,4 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Choose the member with the newest data
-  quorate.kubernetes.etcd_survivors:
-    snapshot_directory: "{{ inventory_dir }}/snapshots"
-    state: chosen
-"""
-
-RETURN = r"""
-fetched:
-  description: The C(path) of the saved snapshot, as M(quorate.kubernetes.etcd_snapshot) returns it. Empty in check mode.
-  returned: with O(state=saved)
-  type: dict
-host:
-  description: The host with the newest data.
-  returned: unless O(state=compared)
-  type: str
-notes:
-  description: The comparison, and what may be lost.
-  returned: always
-  type: list
-  elements: str
-path:
-  description: The snapshot of the newest data, on the control node.
-  returned: unless O(state=compared)
-  type: str
-replaces:
-  description: The value for the option C(replaces) of M(quorate.kubernetes.etcd_snapshot).
-  returned: always
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -64,47 +64,7 @@ notes:
   - The page C(docs/security.md#expel-a-compromised-host) of the collection has the procedure.
 """
 
-EXAMPLES = r"""
-- name: Wait until the API servers deny a node, then delete it and its pods
-  quorate.kubernetes.expelled_nodes:
-    names: [w2]
-    servers:
-      m1: https://192.0.2.11:6443
-      m2: https://192.0.2.12:6443
-"""
-
-RETURN = r"""
-plan:
-  description: What was deleted, or would be in check mode.
-  returned: success
-  type: list
-  elements: str
-  sample: ["delete the Node w2", "delete the pod shop/cart-0 on w2"]
-service_accounts:
-  description: Service accounts of the pods on the nodes, as namespace/name. Their tokens are invalid now.
-  returned: success
-  type: list
-  elements: str
-secrets:
-  description: Secrets that these pods had access to, as namespace/name.
-  returned: success
-  type: list
-  elements: str
-report:
-  description: What to do next, and what has to be rotated.
-  returned: success
-  type: list
-  elements: str
-waiting:
-  description: Which API servers still accept which users.
-  returned: success or when waiting failed
-  type: list
-  elements: str
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import dataclasses
 from collections.abc import Iterable, Mapping

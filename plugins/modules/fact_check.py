@@ -21,27 +21,9 @@ extends_documentation_fragment:
 options:
   digests:
     description:
-      - RV(digests) of an earlier call. The module then also reports hosts that have replaced a fact of the collection since that call.
+      - C(digests) of an earlier call. The module then also reports hosts that have replaced a fact of the collection since that call.
     type: dict
     default: {}
-seealso:
-  - module: quorate.kubernetes.builtin
 """
 
-EXAMPLES = r"""
-- name: Check the facts
-  quorate.kubernetes.fact_check:
-  run_once: true
-  register: checked
-"""
-
-RETURN = r"""
-digests:
-  description: A digest of the facts that the collection has set, for each host of the current batch.
-  returned: success
-  type: dict
-problem:
-  description: Why the run must stop, with hosts, facts and what to do. Empty if it may continue.
-  returned: success
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -43,28 +43,7 @@ options:
     default: /coreos.com/network
 """
 
-EXAMPLES = r"""
-- name: Configure the pod network of flannel
-  quorate.kubernetes.flannel_network:
-    config:
-      Network: 10.244.0.0/16
-      Backend:
-        Type: vxlan
-"""
-
-RETURN = r"""
-plan:
-  description: The nodes for which subnets are reserved, a sentence each.
-  returned: always
-  type: list
-  elements: str
-  sample: [Reserve subnets for 192.0.2.21.]
-key:
-  description: Key in etcd that holds the configuration.
-  returned: always
-  type: str
-  sample: /coreos.com/network/config
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import json
 from typing import Any, Optional

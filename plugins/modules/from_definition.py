@@ -53,22 +53,6 @@ options:
     type: list
     elements: str
     default: []
-seealso:
-  - module: quorate.kubernetes.compare_host
 """
 
-EXAMPLES = r"""
-- name: Restart the API server
-  quorate.kubernetes.from_definition:
-    part: control_plane
-    module: components
-    only: [kube-apiserver]
-"""
-
-RETURN = r"""
-plan:
-  description: The steps of O(module). Its other return values are returned too.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -41,19 +41,4 @@ options:
     default: {}
 """
 
-EXAMPLES = r"""
-- name: Restart this host in a later play
-  quorate.kubernetes.group_host:
-    name: m1
-    groups: [rollout_restart_etcd]
-  changed_when: false
-"""
-
-RETURN = r"""
-groups:
-  description: The groups of O(groups).
-  returned: always
-  type: list
-  elements: str
-  sample: [rollout_restart_etcd]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -96,7 +96,7 @@ options:
     description: How far the task goes. Only V(change) changes the cluster.
     type: str
     choices:
-      comparison: Compares the release with the inventory, and returns RV(kube_versions).
+      comparison: Compares the release with the inventory, and returns C(kube_versions).
       checks: Also pins and renders the chart, and refuses early what the change would refuse.
       change: Installs, upgrades or uninstalls the release.
     default: change
@@ -110,25 +110,4 @@ options:
     default: 300
 """
 
-EXAMPLES = r"""
-- name: Install the shop
-  quorate.kubernetes.helm_release:
-    name: shop
-    chart: {chart: charts/shop-1.0.0.tgz, namespace: shop, values: {replicas: 2}}
-    relative_to: "{{ inventory_dir }}"
-    pki_directory: "{{ inventory_dir }}/pki"
-"""
-
-RETURN = r"""
-kube_versions:
-  description: The C(kubeVersion) of the chart, for each release that V(present) would install or upgrade.
-  returned: with O(stop_after=comparison), if the release differs
-  type: dict
-  sample: {shop/shop: "< 1.37.0-0"}
-plan:
-  description: The chart, and what happens to each object that differs.
-  returned: success
-  type: list
-  elements: str
-  sample: [chart shop 1.0.0 -> shop 1.1.0 (another chart), update Deployment shop]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

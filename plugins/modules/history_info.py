@@ -23,20 +23,7 @@ options:
     default: 20
 """
 
-EXAMPLES = r"""
-- name: Read the last five runs
-  quorate.kubernetes.history_info:
-    number: 5
-"""
-
-RETURN = r"""
-runs:
-  description: The records, the oldest first.
-  returned: success
-  type: list
-  elements: dict
-  sample: [{user: anna, playbook: site, state: finished, changes: {components: [m1]}}]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from typing import Any
 

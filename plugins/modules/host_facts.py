@@ -129,7 +129,7 @@ options:
     type: str
   addons:
     description:
-      - Internal. Whether to read the records of the add-ons from O(objects_server).
+      - Whether to read the records of the add-ons from O(objects_server).
     type: bool
     default: false
   etcd_directory:
@@ -151,16 +151,16 @@ options:
     type: path
   probe_dns:
     description:
-      - Internal. The address of the Service C(kubernetes). A node then looks up its name as pods do.
+      - The address of the Service C(kubernetes). A node then looks up its name as pods do.
     type: str
   probe_etcd_disk:
     description:
-      - Internal. Whether to measure how long the etcd member needs to sync its log. That takes up to 5 seconds if its disk has been slow.
+      - Whether to measure how long the etcd member needs to sync its log. That takes up to 5 seconds if its disk has been slow.
     type: bool
     default: false
   probe_shortages:
     description:
-      - Internal. Whether a node tries if it has room for the files and connections of a new pod.
+      - Whether a node tries if it has room for the files and connections of a new pod.
     type: bool
     default: false
   purpose:
@@ -187,222 +187,7 @@ options:
     default: {}
 """
 
-EXAMPLES = r"""
-- name: Collect the state of the host
-  quorate.kubernetes.host_facts:
-    commands: [conntrack, iptables]
-    features: [overlay, /proc/sys/net/bridge]
-    probes: [/var/lib/etcd/member]
-  changed_when: false
-"""
-
-RETURN = r"""
-ansible_facts:
-  description: The state of the host. C(plugins/module_utils/_host_observation.py) has all its fields.
-  returned: always
-  type: dict
-  contains:
-    host_observation:
-      description: What was collected.
-      returned: always
-      type: dict
-      contains:
-        platform:
-          description: Architecture as Go names it, kernel release, version of Python, host name and distribution.
-          returned: always
-          type: dict
-          sample: {architecture: amd64, kernel: 6.1.0-28-amd64, python: 3.11.2, hostname: m1, system: debian 12}
-        compressions:
-          description: Compression formats that the host supports, the best first.
-          returned: always
-          type: list
-          elements: str
-          sample: [zlib]
-        packings:
-          description: Deprecated name of RV(ansible_facts.host_observation.compressions).
-          returned: always
-          type: list
-          elements: str
-        clock_skew:
-          description: Seconds that the host's clock is ahead of the control node. The delay of the connection is taken into account.
-          returned: always
-          type: float
-        commands:
-          description: Path of each binary in O(commands). Null if it is not installed.
-          returned: always
-          type: dict
-          sample: {conntrack: /usr/sbin/conntrack, haproxy: null}
-        kernel:
-          description:
-            - Whether each feature is available, whether modules can be loaded, the version of cgroups, and whether swap is on.
-            - C(memory) is the memory of the host in bytes. C(memory_cgroup) says whether cgroups can limit memory.
-            - C(cpus) is the number of CPUs. C(memory_class) is the installed memory in GiB, rounded down to a power of two.
-          returned: always
-          type: dict
-          sample: {features: {overlay: true}, modules: true, cgroup: 2, swap: false, cpus: 4, memory: 8254390272, memory_class: 8, memory_cgroup: true}
-        probes:
-          description: V(absent), V(empty) or V(filled) for each path in O(probes).
-          returned: always
-          type: dict
-          sample: {/var/lib/etcd/member: absent}
-        contents:
-          description: Content of each file in O(contents). Null if it does not exist.
-          returned: always
-          type: dict
-        space:
-          description: Free bytes on the file systems of C(/opt), C(/var/lib) and C(/etc).
-          returned: always
-          type: dict
-        etcd_events:
-          description:
-            - State of the host's member of the etcd for Events. C(data) says whether it has any. C(percent) is the size of its database, in percent
-              of the quota. The other keys are as in C(etcd).
-          returned: with O(etcd_events_directory)
-          type: dict
-          sample: {free: 52428800000, data: true, cluster: 482745d9e1f1b8f, trouble: "", quorum: true, percent: 12.5}
-        etcd:
-          description:
-            - State of the host's etcd member. Null without O(etcd_directory).
-            - C(free) is the free space of its disk in bytes. C(trouble) is its health problem, empty if it is healthy, null if it does not respond.
-              C(quorum) says whether it has quorum. C(sd_card) says whether its write-ahead log is on an SD card.
-            - C(member) and C(cluster) are the member ID and the cluster ID in its data. They are null if there is no data, or if it cannot be read.
-            - C(snapshot) is the name of the newest snapshot in O(etcd_snapshot_directory), which is its time. Null if there is none.
-            - C(elsewhere) lists former directories of the member that still have its data.
-            - C(damage) is the line of its journal that shows that its data is damaged. Empty if there is none.
-          returned: always
-          type: dict
-          sample: {free: 52428800, trouble: ALARM NOSPACE, quorum: true, member: 2e12a7a6d8b5f2c8, cluster: 482745d9e1f1b8f, snapshot: null, sd_card: false}
-        node:
-          description:
-            - The host's Node object, with the fields that M(quorate.kubernetes.node) needs. Null if it does not exist, or if no API server
-              responded.
-          returned: always
-          type: dict
-        network:
-          description:
-            - The answers to O(network). Each of C(abilities) is why the kernel lacks it, empty if it has it, or null if nothing tells.
-          returned: with O(network)
-          type: dict
-          sample: {abilities: {nftables: "", policies: it lacks CONFIG_NFT_QUEUE}, policies: [shop/deny-all]}
-        pod_network:
-          description:
-            - The C(subnet) of the node. C(stale) says why its pods need new addresses. Null if the host has no subnet.
-            - With O(probe_network), C(silent) has the subnets of the nodes that did not answer. C(confined) is true if nodes answer the host, but
-              none of its pods. C(tunnel) describes the interface of vxlan. With dual stack there is C(subnet_ipv6).
-            - C(drop_policy) is the variant of iptables that drops the packets of confined pods, if one is known.
-          returned: always
-          type: dict
-          sample: {subnet: 10.244.3.0/24, stale: its Node was deleted, silent: [], confined: false}
-        outdated_pods:
-          description:
-            - Why running pods have to be replaced, each reason with the pods whose names are known.
-          returned: on nodes
-          type: dict
-          sample: {use runc 1.5.1 instead of 1.5.2: [shop/web-0]}
-        apparmor_denies_signals:
-          description: Internal. The AppArmor profiles under which the processes of a container cannot signal each other.
-          returned: if there are any
-          type: list
-          elements: str
-        dns:
-          description:
-            - Internal. The DNS servers of pods, and whether they answer the host and its pods.
-          returned: with O(probe_dns), if kubelet runs
-          type: dict
-        unwritable_directories:
-          description: Internal. The error of each directory in which a new pod would get no files.
-          returned: with O(probe_shortages), if kubelet is installed
-          type: dict
-        has_full_conntrack_table:
-          description: Internal. Whether the kernel can track no further connection.
-          returned: with O(probe_shortages), if kubelet is installed
-          type: bool
-        lost_address:
-          description: Internal. The address that etcd or kubelet is set up for.
-          returned: if no interface has it
-          type: str
-        token_issuers:
-          description: Internal. The issuers of service account tokens that the API server accepts.
-          returned: if its unit tells them
-          type: list
-          elements: str
-        binary_space:
-          description: Internal. The bytes that the binaries of an unfinished first run take, by the paths of C(space).
-          returned: if there are any
-          type: dict
-        trusted_cas:
-          description: Internal. The digest of each file that the collection has added to the trust store.
-          returned: if there is one
-          type: dict
-        runtime_damage:
-          description:
-            - Internal. For each container runtime with damaged data, the line of its journal that shows it.
-          returned: if there is one
-          type: dict
-        overrides:
-          description:
-            - For each component, the files and processes of others that override its unit or single settings. It has no values, only digests.
-          returned: if there are any
-          type: dict
-        system:
-          description:
-            - What the preflight needs to know about the operating system and other software.
-          returned: always
-          type: dict
-        missing_artifacts:
-          description: Paths of installed binaries that no longer exist.
-          returned: always
-          type: list
-          elements: str
-        objects:
-          description:
-            - Digest of the objects that were applied from this host, by the name of their record. A digest is null if an object differs.
-            - Null without O(objects_server), or if no API server responded.
-          returned: always
-          type: dict
-        addons:
-          description: Internal. The records of the add-ons, and their health.
-          returned: with O(addons), if the API server responds
-          type: dict
-        reboot:
-          description:
-            - Why the host has to reboot. C(boot) changes with each boot. Null without O(reboot).
-            - C(planned) is true if the playbook C(reboot) was interrupted before the reboot of the host, and C(rebooted) if after it.
-            - C(finished) is there if a run with a window has finished the host, and has left others.
-          returned: always
-          type: dict
-          sample: {reasons: [kernel 6.1.0-30-amd64 was installed after the last boot], planned: false, boot: 8ff1a2c4-6d5e-4b7a 12}
-        files:
-          description: State of each managed or watched file. Null if it does not exist.
-          returned: always
-          type: dict
-        run:
-          description: ID of the run that collected it, from C(run) of the fact C(cluster_topology). Data of earlier runs is ignored.
-          returned: always
-          type: str
-        unmanaged_services:
-          description: Which of O(services) run without having been started by this collection.
-          returned: always
-          type: list
-          elements: str
-        strangers:
-          description: Deprecated name of RV(ansible_facts.host_observation.unmanaged_services).
-          returned: always
-          type: list
-          elements: str
-        components:
-          description: State of each component, by name.
-          returned: always
-          type: dict
-        certificates:
-          description: State of each certificate, by path.
-          returned: always
-          type: dict
-        artifacts:
-          description: SHA-256 of each artifact, by path.
-          returned: always
-          type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import contextlib
 import os

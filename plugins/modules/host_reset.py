@@ -41,7 +41,7 @@ options:
     default: false
   rebuild_runtime:
     description:
-      - Internal. With O(pods_only), also move the images, containers and databases of the container runtime aside.
+      - With O(pods_only), also move the images, containers and databases of the container runtime aside.
     type: bool
     default: false
   runtime_directories:
@@ -71,57 +71,11 @@ options:
     type: list
     elements: str
     default: []
-seealso:
-  - module: quorate.kubernetes.components
-  - module: quorate.kubernetes.etcd_member
 notes:
   - Needs systemd.
 """
 
-EXAMPLES = r"""
-- name: Reset the host
-  quorate.kubernetes.host_reset:
-
-- name: Reset the host and delete its data
-  quorate.kubernetes.host_reset:
-    delete_data: true
-"""
-
-RETURN = r"""
-plan:
-  description: The steps that were done, or would be in check mode, one sentence each.
-  returned: always
-  type: list
-  elements: str
-  sample: ["stop kubelet.service", "end the processes of pods (14)", "remove /etc/systemd/system/kubelet.service", "back up /var/lib/etcd"]
-backed_up:
-  description: Where data was backed up, by its original path.
-  returned: always
-  type: dict
-  sample: {/var/lib/etcd: /var/lib/etcd.backup-20261121T120000Z}
-ended_at:
-  description: Internal. When the pods had ended, in seconds since the epoch.
-  returned: with O(pods_only), unless in check mode
-  type: float
-observation:
-  description: Internal. The components of the host afterwards, as in the fact C(host_observation).
-  returned: with O(pods_only), unless in check mode
-  type: dict
-moved_aside:
-  description: Deprecated name of RV(backed_up).
-  returned: always
-  type: dict
-volumes:
-  description: The volumes in O(storage_directory), and the local volumes of kubelet's pods. Each has C(name), and if known C(claim) and C(path).
-  returned: success
-  type: list
-  elements: dict
-foreign:
-  description: Files in directories of the collection that the collection did not create, by directory. They are kept.
-  returned: always
-  type: dict
-  sample: {/etc/kubernetes: [notes.txt]}
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import time
 from contextlib import ExitStack

@@ -26,19 +26,7 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Find what uses kubeadm's files
-  quorate.kubernetes.kubeadm_files_info:
-    name: m1
-    server: https://127.0.0.1:6443
-"""
-
-RETURN = r"""
-report:
-  description: The uses and their certificates. C(plugins/module_utils/_adoption/_file_uses.py) describes the fields.
-  returned: success
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from typing import Any
 

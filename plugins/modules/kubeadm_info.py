@@ -35,19 +35,7 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-- name: Read the host
-  quorate.kubernetes.kubeadm_info:
-  register: __adopt_read
-"""
-
-RETURN = r"""
-answer:
-  description: What M(quorate.kubernetes.kubeadm_survey) needs to know about the host.
-  returned: success
-  type: dict
-  sample: {traces: [kubespray]}
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import os
 from typing import Any

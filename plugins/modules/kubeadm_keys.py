@@ -43,17 +43,4 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Import the keys of this master
-  quorate.kubernetes.kubeadm_keys:
-    pki_directory: /srv/cluster/pki
-"""
-
-RETURN = r"""
-plan:
-  description: The changes on the control node.
-  returned: success
-  type: list
-  elements: str
-  sample: [import the CAs and keys of kubeadm into /srv/cluster/pki]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

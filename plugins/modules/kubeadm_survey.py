@@ -39,34 +39,4 @@ options:
     default: written
 """
 
-EXAMPLES = r"""
-- name: Write the inventory and the report
-  quorate.kubernetes.kubeadm_survey:
-    directory: surveyed
-  run_once: true
-"""
-
-RETURN = r"""
-plan:
-  description: The changes on the control node.
-  returned: if O(state=written)
-  type: list
-  elements: str
-  sample: [write /srv/surveyed/report.md]
-frozen_settings:
-  description: For each host, the settings that cannot change before the adoption is finished.
-  returned: if O(state=compared)
-  type: dict
-  sample: {m1: {etcd_data_directory: /var/lib/etcd}}
-daemon_sets:
-  description: The DaemonSets that units replace.
-  returned: if O(state=compared)
-  type: list
-  elements: str
-  sample: [kube-system/kube-proxy]
-key_holder:
-  description: A master that has all private keys.
-  returned: if O(state=compared)
-  type: str
-  sample: m1
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

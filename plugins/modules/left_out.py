@@ -22,19 +22,6 @@ options:
       - What has failed on the host.
     type: str
     required: true
-seealso:
-  - module: quorate.kubernetes.run_check
 """
 
-EXAMPLES = r"""
-- name: Report the worker
-  quorate.kubernetes.left_out:
-    reason: No space left on device
-"""
-
-RETURN = r"""
-msg:
-  description: The reason.
-  returned: always
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

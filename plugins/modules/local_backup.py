@@ -26,27 +26,4 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Back up the authorities, so that new ones can be created
-  quorate.kubernetes.local_backup:
-    paths:
-      - "{{ inventory_dir }}/pki"
-      - "{{ inventory_dir }}/admin.kubeconfig"
-"""
-
-RETURN = r"""
-plan:
-  description: What was renamed, or would be in check mode, one sentence each.
-  returned: always
-  type: list
-  elements: str
-backed_up:
-  description: New path of each file or directory, by its original path.
-  returned: always
-  type: dict
-  sample: {/srv/inventory/pki: /srv/inventory/pki.backup-20261121T120000Z.bak}
-moved_aside:
-  description: Deprecated name of RV(backed_up).
-  returned: when the task uses the deprecated module name C(local_aside)
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -37,18 +37,4 @@ options:
     default: []
 """
 
-EXAMPLES = r"""
-- name: Check that the hosts may leave
-  quorate.kubernetes.maintenance_check:
-    stops: [m3]
-  run_once: true
-"""
-
-RETURN = r"""
-in_maintenance:
-  description: The hosts that are out.
-  returned: success
-  type: list
-  elements: str
-  sample: [m2]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -37,19 +37,4 @@ options:
     default: true
 """
 
-EXAMPLES = r"""
-- name: Record that a master is out
-  quorate.kubernetes.maintenance_record:
-    hosts: [m2]
-    state: present
-  run_once: true
-"""
-
-RETURN = r"""
-plan:
-  description: The changes of the record.
-  returned: success
-  type: list
-  elements: str
-  sample: [record that m2 is out for maintenance]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

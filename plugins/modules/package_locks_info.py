@@ -23,20 +23,7 @@ options:
     default: 0
 """
 
-EXAMPLES = r"""
-- name: Give an automatic update a minute to finish
-  quorate.kubernetes.package_locks_info:
-    wait: 60
-"""
-
-RETURN = r"""
-holders:
-  description: A phrase for each process that still holds a lock.
-  returned: success
-  type: list
-  elements: str
-  sample: [apt-get (PID 812) holds /var/lib/apt/lists/lock]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from typing import Any
 

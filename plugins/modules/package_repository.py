@@ -57,36 +57,7 @@ options:
     default: {}
 """
 
-EXAMPLES = r"""
-- name: Download the packages
-  quorate.kubernetes.package_repository:
-    dest: /srv/staging/packages
-    architectures: [amd64]
-  delegate_to: connected.example.com
-"""
-
-RETURN = r"""
-distribution:
-  description: The name of its directory.
-  returned: success
-  type: str
-  sample: debian-13
-architecture:
-  description: That of the machine.
-  returned: success
-  type: str
-  sample: amd64
-machine:
-  description: The name of the machine.
-  returned: success
-  type: str
-plan:
-  description: A line for each repository.
-  returned: if O(state=downloaded)
-  type: list
-  elements: str
-  sample: ["debian-13/amd64: 61 packages, 24 MB"]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import json
 import os

@@ -19,20 +19,7 @@ extends_documentation_fragment:
   - quorate.kubernetes._internal
 """
 
-EXAMPLES = r"""
-- name: Find out which packages can be upgraded
-  quorate.kubernetes.package_upgrades_info:
-  register: upgrades
-"""
-
-RETURN = r"""
-packages:
-  description: The sorted names of the packages that an upgrade would install or replace.
-  returned: success
-  type: list
-  elements: str
-  sample: [libc6, openssl]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import shutil
 import tempfile

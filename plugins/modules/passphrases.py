@@ -56,20 +56,4 @@ options:
     default: {}
 """
 
-EXAMPLES = r"""
-- name: Change the passphrase of the archives
-  quorate.kubernetes.passphrases:
-    pki_directory: "{{ pki_directory }}"
-    archive_directory: "{{ pki_archive_directory }}"
-    passphrase: "{{ pki_archive_passphrase }}"
-    former_passphrases: "{{ rotate_former_passphrases }}"
-  run_once: true
-"""
-
-RETURN = r"""
-plan:
-  description: The steps that were done, or would be in check mode, in words.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

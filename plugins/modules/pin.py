@@ -73,26 +73,4 @@ options:
     default: []
 """
 
-EXAMPLES = r"""
-- name: Pin a patch of Kubernetes
-  quorate.kubernetes.pin:
-    versions: [kubernetes=1.37.4]
-    packages: "{{ {} | quorate.kubernetes.artifact_packages }}"
-    lock_file: "{{ inventory_dir }}/artifacts.lock.txt"
-    cache: ~/.cache/quorate/downloads
-    digests: "{{ role_path }}/../artifacts/files/digests.txt"
-    keys: "{{ role_path }}/files"
-"""
-
-RETURN = r"""
-pinned:
-  description: The new checksums, by file.
-  returned: success
-  type: dict
-releases:
-  description: What was verified for each release.
-  returned: success
-  type: list
-  elements: dict
-  sample: [{package: runc, version: 1.5.4, checksum: upstream, signature: verified}]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

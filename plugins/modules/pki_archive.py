@@ -60,34 +60,6 @@ options:
       - Passphrase of the keys in O(pki_directory), to compare them with those of older archives.
     type: str
     default: ""
-seealso:
-  - module: quorate.kubernetes.etcd_snapshot
 """
 
-EXAMPLES = r"""
-- name: Back up the authorities
-  quorate.kubernetes.pki_archive:
-    pki_directory: "{{ inventory_dir }}/pki"
-    path: "{{ inventory_dir }}/snapshots/{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}.pki.vault"
-    passphrase: "{{ pki_passphrase }}"
-    keep: 7
-
-# To open it: ansible-vault decrypt --output pki.tar.gz 20261121T120000Z.pki.vault && tar -xzf pki.tar.gz
-"""
-
-RETURN = r"""
-path:
-  description: File of the archive.
-  returned: unless nothing was saved because of O(passphrase) or O(confirmed_only)
-  type: str
-plan:
-  description: What was done, or would be in check mode, one sentence each.
-  returned: success
-  type: list
-  elements: str
-removed:
-  description: Names of the older archives that were deleted.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -46,23 +46,6 @@ options:
     type: str
     choices: [begun, approved, written]
     required: true
-seealso:
-  - module: quorate.kubernetes.plan_note
 """
 
-EXAMPLES = r"""
-- name: Write the plan
-  quorate.kubernetes.plan_file:
-    state: written
-    playbook: site
-    pki_directory: "{{ inventory_dir }}/pki"
-  run_once: true
-"""
-
-RETURN = r"""
-result:
-  description: V(drift), V(no_drift), or V(incomplete) if there is no drift but some hosts were not compared.
-  returned: unless O(state=begun)
-  type: str
-  sample: drift
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -50,23 +50,6 @@ options:
       - Whether the change belongs to the cluster, and not to the host of the task.
     type: bool
     default: false
-seealso:
-  - module: quorate.kubernetes.plan_file
 """
 
-EXAMPLES = r"""
-- name: Note the missing packages
-  quorate.kubernetes.plan_note:
-    kind: system
-    name: packages
-    action: install
-    content: [conntrack]
-"""
-
-RETURN = r"""
-change:
-  description: The change, as the Markdown of the plan words it.
-  returned: success
-  type: str
-  sample: "system packages: install"
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

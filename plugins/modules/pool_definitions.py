@@ -58,17 +58,4 @@ options:
     default: https://127.0.0.1:6443
 """
 
-EXAMPLES = r"""
-- name: Publish the pools
-  quorate.kubernetes.pool_definitions:
-    pki_directory: "{{ inventory_dir }}/pki"
-  register: published
-"""
-
-RETURN = r"""
-revisions:
-  description: The revision of each pool.
-  returned: success
-  type: dict
-  sample: {web: 5f0c2a9be1d47733}
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -50,30 +50,7 @@ options:
     default: 600
 """
 
-EXAMPLES = r"""
-- name: Update two nodes
-  quorate.kubernetes.pool_nodes:
-    names: [web-1, web-2]
-    revisions: "{{ published.revisions }}"
-"""
-
-RETURN = r"""
-nodes:
-  description: Those of the nodes that still exist, as M(quorate.kubernetes.node) takes them.
-  returned: success
-  type: list
-  elements: dict
-  sample: [{name: web-1}]
-waiting:
-  description: What is still missing, a line for each node.
-  returned: success
-  type: list
-  elements: str
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import time
 from collections.abc import Mapping

@@ -25,7 +25,7 @@ extends_documentation_fragment:
 options:
   accept:
     description:
-      - Internal. The names of findings about an upgrade that are not reported.
+      - The names of findings about an upgrade that are not reported.
     type: list
     elements: str
     default: []
@@ -45,22 +45,6 @@ options:
       - Whether the run may change the Kubernetes or etcd minor version.
     type: bool
     default: false
-seealso:
-  - module: quorate.kubernetes.topology
-    description: Checks the inventory before any host is contacted.
 """
 
-EXAMPLES = r"""
-- name: Check all hosts before anything is changed
-  quorate.kubernetes.preflight:
-  run_once: true
-"""
-
-RETURN = r"""
-notes:
-  description: Warnings about the change of versions, which the module also prints.
-  returned: success
-  type: list
-  elements: str
-  sample: ["Kubernetes 1.37.0 is older than 1.37.1, the default patch version of this collection."]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

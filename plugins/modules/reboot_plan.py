@@ -36,7 +36,7 @@ options:
     default: true
   packages:
     description:
-      - Internal. The packages that will be upgraded. If there are any, the host reboots as with O(upgrade), and the reason names them.
+      - The packages that will be upgraded. If there are any, the host reboots as with O(upgrade), and the reason names them.
     type: list
     elements: str
     default: []
@@ -45,22 +45,6 @@ options:
       - Whether packages of the host will be upgraded. Then it reboots, because running programs use the old libraries until then.
     type: bool
     default: false
-seealso:
-  - module: quorate.kubernetes.run_plan
 """
 
-EXAMPLES = r"""
-- name: Decide whether the host reboots
-  quorate.kubernetes.reboot_plan:
-  changed_when: false
-  register: reboot_plan
-"""
-
-RETURN = r"""
-reasons:
-  description: Why the host reboots. Empty if it does not.
-  returned: success
-  type: list
-  elements: str
-  sample: ["updated packages need it: libc6, linux-image-6.1.0-30-amd64"]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

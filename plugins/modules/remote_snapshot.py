@@ -47,23 +47,4 @@ options:
     default: sent
 """
 
-EXAMPLES = r"""
-- name: Send a snapshot to a mounted directory
-  quorate.kubernetes.remote_snapshot:
-    path: /srv/inventory/snapshots/20261121T120000Z.db
-    remote: /mnt/backups/production
-    keep: 30
-  run_once: true
-"""
-
-RETURN = r"""
-path:
-  description: The snapshot on the control node.
-  returned: success
-  type: str
-plan:
-  description: The steps that were done, or would be in check mode, in words.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -49,18 +49,4 @@ options:
     default: {}
 """
 
-EXAMPLES = r"""
-- name: Send what this run has changed
-  quorate.kubernetes.remote_state:
-    pki_directory: "{{ pki_directory }}"
-    passphrase: "{{ pki_archive_passphrase }}"
-  run_once: true
-"""
-
-RETURN = r"""
-plan:
-  description: The steps that were done, or would be in check mode, in words.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -55,41 +55,6 @@ options:
     type: list
     elements: str
     default: []
-seealso:
-  - module: quorate.kubernetes.etcd_member
-  - module: quorate.kubernetes.node
 """
 
-EXAMPLES = r"""
-- name: Plan the removal of a worker
-  quorate.kubernetes.removal_plan:
-    hosts: [w2]
-  run_once: true
-  register: removal
-"""
-
-RETURN = r"""
-members:
-  description: The etcd members to remove, in this order.
-  returned: success
-  type: list
-  elements: str
-  sample: [m3]
-drained:
-  description: The nodes to drain, as entries of O(quorate.kubernetes.node#module:nodes).
-  returned: success
-  type: list
-  elements: dict
-  sample: [{name: w2}]
-deleted:
-  description: The nodes whose objects are deleted in the end, as entries of O(quorate.kubernetes.node#module:nodes).
-  returned: success
-  type: list
-  elements: dict
-  sample: [{name: w2}]
-plan:
-  description: All steps in words. Do not parse them.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

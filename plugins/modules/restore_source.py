@@ -113,7 +113,7 @@ options:
     default: ""
   previews:
     description:
-      - Internal. Whether the run shows the snapshot and asks for confirmation. Its checksum is then kept in the cluster directory.
+      - Whether the run shows the snapshot and asks for confirmation. Its checksum is then kept in the cluster directory.
       - For a day, O(confirmed) refuses another content under the same name.
     type: bool
     default: false
@@ -124,7 +124,7 @@ options:
     default: {}
   sha256:
     description:
-      - Internal. The checksum that the snapshot must have. Empty for that of a recent preview, if there is one.
+      - The checksum that the snapshot must have. Empty for that of a recent preview, if there is one.
     type: str
     default: ""
   skip_damaged:
@@ -153,50 +153,4 @@ options:
     default: checked
 """
 
-EXAMPLES = r"""
-- name: Prepare the latest snapshot
-  quorate.kubernetes.restore_source:
-    snapshot: latest
-    state: prepared
-    snapshot_directory: /srv/inventory/snapshots
-    archive_directory: /srv/inventory/snapshots
-    pki_directory: /srv/inventory/pki
-  run_once: true
-  register: source
-"""
-
-RETURN = r"""
-snapshot:
-  description: Path of the snapshot.
-  returned: success
-  type: str
-upload:
-  description: Internal. Its path in the backup storage if a member has uploaded it, and otherwise empty.
-  returned: success
-  type: str
-size:
-  description: Its size in bytes.
-  returned: success
-  type: int
-sha256:
-  description: Its digest.
-  returned: success
-  type: str
-modified:
-  description: When the masters last wrote to its data, in UTC. If the data does not tell, it is the time of the file.
-  returned: success
-  type: str
-path:
-  description: The file to restore. It is the snapshot, or its copy, which is deleted at the end of the run.
-  returned: success
-  type: str
-notes:
-  description: What differs between the snapshot and the restored cluster, in sentences.
-  returned: success
-  type: list
-  elements: str
-minimum_revision:
-  description: For M(quorate.kubernetes.etcd_snapshot). It is higher than the revisions that have followed any earlier restore.
-  returned: success
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -50,23 +50,7 @@ options:
     default: 300
 """
 
-EXAMPLES = r"""
-- name: Wait for CoreDNS
-  quorate.kubernetes.restored_dns:
-    domain: cluster.local
-"""
-
-RETURN = r"""
-waiting:
-  description: What is still missing.
-  returned: success
-  type: list
-  elements: str
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import concurrent.futures
 import time

@@ -43,23 +43,7 @@ options:
     default: 150
 """
 
-EXAMPLES = r"""
-- name: Wait for the nodes of pools
-  quorate.kubernetes.restored_nodes:
-    restarted: [m1, m2, m3]
-"""
-
-RETURN = r"""
-waiting:
-  description: What is still missing.
-  returned: success
-  type: list
-  elements: str
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import time
 from collections.abc import Mapping

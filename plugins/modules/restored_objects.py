@@ -48,27 +48,7 @@ options:
     default: 300
 """
 
-EXAMPLES = r"""
-- name: Create the missing objects of a namespace
-  quorate.kubernetes.restored_objects:
-    confirmed: 3f9a1c07b2de
-    directory: "{{ manifests.directory }}"
-    namespace: shop
-"""
-
-RETURN = r"""
-notes:
-  description: What differs from the snapshot, a sentence each.
-  returned: success
-  type: list
-  elements: str
-plan:
-  description: The steps that were taken, or would be.
-  returned: success
-  type: list
-  elements: str
-  sample: [create namespace/shop]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import json
 from collections.abc import Sequence

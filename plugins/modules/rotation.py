@@ -38,7 +38,7 @@ options:
     default: false
   accept_downtime:
     description:
-      - With O(stage=add), go on although an earlier rotation can only be repaired by stopping etcd and all API servers. See RV(downtime).
+      - With O(stage=add), go on although an earlier rotation can only be repaired by stopping etcd and all API servers. See C(downtime).
       - Without it, the module fails in this case.
     type: bool
     default: false
@@ -87,7 +87,7 @@ options:
   self_signed:
     description:
       - With O(stage=add), let a self-signed CA replace an intermediate one.
-      - Without it, the module writes C(next.key) and C(next.csr) for such a CA, and begins no rotation until C(next.crt) is there. See RV(waiting).
+      - Without it, the module writes C(next.key) and C(next.csr) for such a CA, and begins no rotation until C(next.crt) is there. See C(waiting).
     type: bool
     default: false
   stage:
@@ -103,71 +103,13 @@ options:
   token_seconds:
     description:
       - Minimum seconds between the switch to a new signing key for service accounts and V(drop) of the old key, so that old tokens can expire.
-        Until then, V(drop) keeps the old key and returns the reason in RV(postponed). It does not block.
+        Until then, V(drop) keeps the old key and returns the reason in C(postponed). It does not block.
       - If C(rotate_tokens) reports a longer token lifetime, that time applies. C(rotate_tokens) is the registered result of
         M(quorate.kubernetes.service_account_tokens_info). V(drop) fails without it.
       - V(drop) also keeps the old key while a Secret has a token that this key signed.
       - With V(0), V(drop) drops the old key at once, regardless of tokens and Secrets.
     type: float
     default: 3700
-seealso:
-  - module: quorate.kubernetes.authorities
-  - module: quorate.kubernetes.service_account_tokens_info
 """
 
-EXAMPLES = r"""
-- name: Create a new CA for etcd, beside the old one
-  quorate.kubernetes.rotation:
-    names: [etcd]
-    stage: add
-    pki_directory: "{{ inventory_dir }}/pki"
-  run_once: true
-"""
-
-RETURN = r"""
-ended:
-  description: The authorities and keys whose rotation has ended. Empty in check mode.
-  returned: with O(stage=end)
-  type: list
-  elements: str
-rotated:
-  description: The authorities and keys that were changed, or would be in check mode.
-  returned: success
-  type: list
-  elements: str
-  sample: [etcd]
-behind:
-  description: The hosts that do not run with the stage before, each with what it lacks in words. Do not parse them.
-  returned: success, and if the module fails because of them
-  type: dict
-  sample: {m2: [etcd runs with other files]}
-downtime:
-  description: Whether etcd and all API servers have to be stopped, because they run with a dropped etcd CA that cannot sign the current one.
-  returned: success, except with O(stage=end)
-  type: bool
-expired:
-  description: The authorities that had expired before this task.
-  returned: success
-  type: list
-  elements: str
-  sample: []
-next:
-  description: The next stage of each authority and key.
-  returned: success
-  type: dict
-  sample: {etcd: use}
-postponed:
-  description: Why the old key for tokens is still accepted, and what to do. Otherwise empty.
-  returned: success
-  type: str
-waiting:
-  description: Which signing requests an issuer has to sign before the rotation can begin.
-  returned: if an intermediate CA lacks its next certificate
-  type: str
-plan:
-  description: The steps in words. Do not parse them.
-  returned: success
-  type: list
-  elements: str
-  sample: ["make /srv/inventory/pki/etcd/next.key"]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

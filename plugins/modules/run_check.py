@@ -37,27 +37,6 @@ options:
     type: str
     choices: [begun, done]
     default: done
-seealso:
-  - module: quorate.kubernetes.run_plan
 """
 
-EXAMPLES = r"""
-- name: Compare each planned step with what the hosts report
-  quorate.kubernetes.run_check:
-  run_once: true
-"""
-
-RETURN = r"""
-left_out:
-  description: The hosts that were unreachable, and the workers that the run went on without.
-  returned: with O(state=done)
-  type: list
-  elements: str
-  sample: [w7]
-verified:
-  description: The hosts that the run has changed.
-  returned: success
-  type: list
-  elements: str
-  sample: [m1, w2]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -97,20 +97,6 @@ options:
       [cluster, survey, api_hosts, unchanged, differing, programs, changes, order, healing, replacement, rejoin, removal, postponed,
        maintenance, preview_survey, preview_changes]
     required: true
-seealso:
-  - module: quorate.kubernetes.run_check
 """
 
-EXAMPLES = r"""
-- name: Decide which hosts each play changes
-  quorate.kubernetes.run_plan:
-    part: changes
-  run_once: true
-"""
-
-RETURN = r"""
-run_plan:
-  description: The whole plan. C(plugins/plugin_utils/_run/_model.py) describes its fields.
-  returned: success
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

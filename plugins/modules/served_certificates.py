@@ -30,20 +30,7 @@ options:
     default: 120
 """
 
-EXAMPLES = r"""
-- name: Wait until the API server uses its new certificate
-  quorate.kubernetes.served_certificates:
-    ports:
-      127.0.0.1:6443: /etc/kubernetes/kube-apiserver/serving.crt
-"""
-
-RETURN = r"""
-outdated:
-  description: Ports whose component does not use the certificate in its file, each with the reason. Empty if all do.
-  returned: always
-  type: dict
-  sample: {"127.0.0.1:6443": "the certificate that it serves differs from /etc/kubernetes/kube-apiserver/serving.crt"}
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import socket
 import ssl

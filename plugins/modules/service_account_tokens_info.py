@@ -34,32 +34,7 @@ options:
     type: str
 """
 
-EXAMPLES = r"""
-- name: Find tokens of the former key
-  quorate.kubernetes.service_account_tokens_info:
-    api_server_flags:
-      service-account-extend-token-expiration: false
-      service-account-max-token-expiration: 24h
-  register: tokens
-"""
-
-RETURN = r"""
-seconds:
-  description: Longest validity of tokens.
-  returned: success
-  type: float
-  sample: 86400.0
-secrets:
-  description: Secrets with a token of another key than O(key_id), as C(NAMESPACE/NAME).
-  returned: success
-  type: list
-  elements: str
-  sample: [shop/deployer]
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import base64
 from collections.abc import Iterable, Iterator, Mapping

@@ -14,7 +14,7 @@ description:
   - Tests pods, logs and exec, the scheduler, the pod network, Services, DNS and a rolling update, in a namespace of its own.
   - It also tests volumes, LoadBalancer addresses and Traefik, if these add-ons are on.
   - It runs on a master, prints each check and a report, and removes its objects and those of earlier tests.
-  - A failed check does not fail the task. See RV(passed).
+  - A failed check does not fail the task. See C(passed).
   - Needs the fact C(cluster_topology). It tests the nodes of the play, and the master that it runs on.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -94,39 +94,7 @@ options:
     type: str
 """
 
-EXAMPLES = r"""
-- name: Test the cluster
-  quorate.kubernetes.smoke_test:
-    image: "{{ cluster_topology.images.coredns.registry }}"
-  delegate_to: "{{ cluster_topology.masters | first }}"
-  run_once: true
-  register: tested
-  failed_when: not tested.passed
-"""
-
-RETURN = r"""
-passed:
-  description: Whether no check has failed.
-  returned: success
-  type: bool
-verdict:
-  description: The result in one sentence. Do not parse it.
-  returned: success
-  type: str
-checks:
-  description: The checks, in their order.
-  returned: success
-  type: list
-  elements: dict
-  contains:
-    name: {description: Name of the check, type: str, sample: network}
-    state: {description: "V(passed), V(failed) or V(skipped)", type: str}
-    summary: {description: "What was tested, or why nothing was", type: str}
-    findings:
-      description: What does not work. Each entry has C(nodes), C(what) and C(cause).
-      type: list
-      elements: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import dataclasses
 from typing import Any

@@ -83,19 +83,4 @@ options:
     default: 300
 """
 
-EXAMPLES = r"""
-- name: Write the manifests of a namespace
-  quorate.kubernetes.snapshot_objects:
-    archive_directory: "{{ inventory_dir }}/snapshots"
-    namespace: shop
-    pki_directory: "{{ inventory_dir }}/pki"
-    snapshot_directory: "{{ inventory_dir }}/snapshots"
-  register: manifests
-"""
-
-RETURN = r"""
-directory:
-  description: The directory with the manifests.
-  returned: success
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

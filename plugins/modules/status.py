@@ -32,7 +32,7 @@ options:
   begun:
     description:
       - When the wait began, in seconds since the epoch. O(wait) counts from this time. V(0) means now.
-      - If you repeat the task because of RV(again), pass RV(begun) of the previous result.
+      - If you repeat the task because of C(again), pass C(begun) of the previous result.
     type: float
     default: 0
   certificate_days:
@@ -75,32 +75,11 @@ options:
     default: 60
   wait:
     description:
-      - Seconds to wait until nothing is broken. The module pauses for a part of this time, and returns RV(again=true). The host of the task joins the
+      - Seconds to wait until nothing is broken. The module pauses for a part of this time, and returns C(again=true). The host of the task joins the
         group C(status_waiting).
       - The task needs C(changed_when=false) then, because Ansible counts a new group as a change.
     type: float
     default: 0
 """
 
-EXAMPLES = r"""
-- name: Report the cluster state
-  quorate.kubernetes.status:
-    pki_directory: "{{ inventory_dir }}/pki"
-  run_once: true
-  register: status
-"""
-
-RETURN = r"""
-again:
-  description: Whether something is broken and O(wait) is not over, so that the hosts should be observed again. Nothing was reported yet.
-  returned: success
-  type: bool
-begun:
-  description: When the wait began, in seconds since the epoch.
-  returned: success
-  type: float
-report:
-  description: The content of C(status.json), as roles/status/README.md#the-format-of-statusjson describes it.
-  returned: success
-  type: dict
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -49,22 +49,7 @@ options:
     default: 300
 """
 
-EXAMPLES = r"""
-- name: Decode some values
-  quorate.kubernetes.stored_objects_info:
-    api_server: "{{ cluster_topology.binaries.kubernetes }}/kube-apiserver"
-    contents: "{{ contents | to_json }}"
-    etcd: "{{ cluster_topology.binaries.etcd }}/etcd"
-    mask: "{{ mask }}"
-    signing_key: "{{ key }}"
-"""
-
-RETURN = r"""
-masked:
-  description: The object of each path, or null if it cannot be read. Only O(mask) reveals them.
-  returned: success
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import json
 import os

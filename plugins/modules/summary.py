@@ -40,34 +40,6 @@ options:
     type: str
     choices: [noted, printed]
     default: printed
-seealso:
-  - module: quorate.kubernetes.plan_file
 """
 
-EXAMPLES = r"""
-- name: Print the summary
-  quorate.kubernetes.summary:
-    next: [Run the playbook drill to test the backup.]
-  run_once: true
-"""
-
-RETURN = r"""
-absent:
-  description: The hosts that were unreachable, and the workers that the run went on without.
-  returned: with O(state=printed)
-  type: list
-  elements: str
-  sample: [w7]
-lines:
-  description: The printed lines. Do not parse them.
-  returned: with O(state=printed)
-  type: list
-  elements: str
-  sample: ["The run has made these changes:", "  m1, m2, m3: restart kube-apiserver (changed: flag --event-ttl)"]
-next:
-  description: Internal. What to do next, besides the repair of the hosts in RV(absent).
-  returned: with O(state=printed)
-  type: list
-  elements: str
-  sample: [run the playbook drill to prove that a backup can be restored.]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

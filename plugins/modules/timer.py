@@ -49,23 +49,7 @@ options:
     type: str
 """
 
-EXAMPLES = r"""
-- name: Save a snapshot every night
-  quorate.kubernetes.timer:
-    name: etcd-snapshot
-    files:
-      /usr/local/lib/quorate/save_snapshot.py: "{{ lookup('ansible.builtin.file', 'save_snapshot.py') }}"
-    service: "{{ lookup('ansible.builtin.template', 'etcd-snapshot.service.j2') }}"
-    timer: "{{ lookup('ansible.builtin.template', 'etcd-snapshot.timer.j2') }}"
-"""
-
-RETURN = r"""
-plan:
-  description: The steps that were done, or would be in check mode, one sentence each.
-  returned: always
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import os
 import stat

@@ -45,21 +45,7 @@ options:
     default: {}
 """
 
-EXAMPLES = r"""
-- name: Check that the user of the timer can read the inventory
-  quorate.kubernetes.timer_check:
-    command: [/usr/bin/ansible-inventory, --inventory=hosts.yml, --graph]
-    directory: /srv/cluster
-    user: operator
-    remedy: Give that user access to /srv/cluster.
-"""
-
-RETURN = r"""
-user:
-  description: The user for whom the command has worked.
-  returned: success
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import os
 import pwd

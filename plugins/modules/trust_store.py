@@ -23,19 +23,7 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Trust the CAs of the inventory
-  quorate.kubernetes.trust_store:
-    cas: "{{ node_trusted_cas | quorate.kubernetes.trusted_cas }}"
-"""
-
-RETURN = r"""
-plan:
-  description: What was changed, or would be in check mode.
-  returned: always
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from typing import Any
 

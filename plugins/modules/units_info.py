@@ -32,27 +32,7 @@ options:
     default: 1000
 """
 
-EXAMPLES = r"""
-- name: Read the units and journals
-  quorate.kubernetes.units_info:
-    names: [etcd, kubelet]
-"""
-
-RETURN = r"""
-problems:
-  description: What could not be read, with the reason.
-  returned: to the action plugin
-  type: list
-  elements: str
-journals:
-  description: The end of each journal, by the name of its unit.
-  returned: to the action plugin
-  type: dict
-units:
-  description: The failed units of the host, and the state and the files of each unit.
-  returned: to the action plugin
-  type: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 from typing import Any
 

@@ -12,7 +12,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - M(quorate.kubernetes.preflight) judges the result. It has no value and no object of a release.
-  - Data that cannot be read is listed in RV(unread) and does not fail the task.
+  - Data that cannot be read is listed in C(unread) and does not fail the task.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
@@ -36,50 +36,7 @@ options:
     default: ""
 """
 
-EXAMPLES = r"""
-- name: Read what can break the upgrade
-  quorate.kubernetes.upgrade_info:
-    servers: {m1: "https://192.0.2.11:6443"}
-  register: risks
-"""
-
-RETURN = r"""
-unstable_apis:
-  description: The built-in alpha and beta resources that API servers of an older minor version serve.
-  returned: success
-  type: list
-  elements: dict
-  sample: [{api_version: networking.k8s.io/v1beta1, kind: ServiceCIDR, plural: servicecidrs}]
-removed_apis:
-  description: Those of RV(unstable_apis) that the new version does not have.
-  returned: success
-  type: list
-  elements: dict
-releases:
-  description: The deployed Helm releases, each with C(name), C(kube_version), and its alpha and beta C(types).
-  returned: success
-  type: list
-  elements: dict
-drained_nodes:
-  description: The names in O(drains).
-  returned: success
-  type: list
-  elements: str
-refused_pods:
-  description: The pods that prevent a drain, each with C(node), C(pod), C(cause) and C(may_finish).
-  returned: success
-  type: list
-  elements: dict
-unread:
-  description: What could not be read, and why.
-  returned: success
-  type: list
-  elements: str
-executions:
-  description: How many times the host was contacted.
-  returned: always
-  type: int
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import base64
 import re

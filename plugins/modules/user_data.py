@@ -41,22 +41,4 @@ options:
     default: pool-agent.service.j2
 """
 
-EXAMPLES = r"""
-- name: Write the user data
-  quorate.kubernetes.user_data:
-    directory: "{{ inventory_dir }}/user_data"
-    pki_directory: "{{ inventory_dir }}/pki"
-"""
-
-RETURN = r"""
-outdated:
-  description: The files that were missing or different.
-  returned: success
-  type: list
-  elements: str
-paths:
-  description: The files.
-  returned: success
-  type: list
-  elements: str
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -53,25 +53,6 @@ options:
       - The time zone of O(end). By default that of the control node.
     type: str
     default: ""
-seealso:
-  - module: quorate.kubernetes.left_out
 """
 
-EXAMPLES = r"""
-- name: Begin the batch, or postpone it
-  quorate.kubernetes.window:
-    state: checked
-    end: "04:00"
-    before: nodes
-    hosts: "{{ ansible_play_batch }}"
-  run_once: true
-"""
-
-RETURN = r"""
-postponed:
-  description: The hosts that the run leaves to the next one.
-  returned: success
-  type: list
-  elements: str
-  sample: [w2, w3]
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."

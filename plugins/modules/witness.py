@@ -73,28 +73,9 @@ options:
       - What the host is asked. The action plugin sets it.
     type: dict
     default: {}
-seealso:
-  - module: quorate.kubernetes.cluster_lock
 """
 
-EXAMPLES = r"""
-- name: Check the inventory and the keys against the cluster
-  quorate.kubernetes.witness:
-    host: "{{ item }}"
-  delegate_to: "{{ item }}"
-  loop: "{{ lookup('quorate.kubernetes.plan', 'cluster.witnesses') }}"
-  loop_control:
-    break_when: heard is failed or heard.enough
-  register: heard
-  run_once: true
-"""
-
-RETURN = r"""
-enough:
-  description: Whether the run needs to ask no further host.
-  returned: always
-  type: bool
-"""
+EXAMPLES = "# Only the playbooks of the collection call this module."
 
 import hashlib
 from typing import Any

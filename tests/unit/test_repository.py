@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _m
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _variable_rules
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
-from tests.gate.pages import document
+from tests.gate.pages import INTERNAL, document
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -413,8 +413,12 @@ def test_module_documents_its_attributes(path: Path) -> None:
     partial = {name for name, attribute in attributes.items() if attribute["support"] in ("partial", "none")}
     assert [name for name in partial if not attributes[name].get("details")] == [], "say why"
     assert documentation["version_added"]
-    assert document(path, "EXAMPLES"), "EXAMPLES"
-    assert document(path, "RETURN"), "RETURN"
+
+
+@for_each(MODULES)
+def test_only_public_modules_document_examples_and_results(path: Path) -> None:
+    is_public = INTERNAL not in document(path, "DOCUMENTATION")["extends_documentation_fragment"]
+    assert bool(document(path, "EXAMPLES")) == bool(document(path, "RETURN")) == is_public
 
 
 @for_each(ON_HOSTS)
