@@ -197,12 +197,16 @@ def _list_other_passphrases(parsed: _reader.ParsedInventory, arguments: Mapping[
     return _ca_check.list_passphrases(parsed.settings) if playbook.changes_passphrases else []
 
 
+def _makes_copy(inventory: Inventory, arguments: Mapping[str, Any]) -> bool:
+    if not inventory.masters or not _model.Playbook(**arguments["playbook"]).replaces_etcd:
+        return False
+    return bool(inventory.get_variable(inventory.masters[0], "restore_copy_of", ""))
+
+
 def _check_copy(parsed: _reader.ParsedInventory, arguments: Mapping[str, Any], *, directory: str) -> list[Problem]:
     """Check the inventory of a copy. This comes before its backup storage is read, which may be the original's."""
     inventory = parsed.inventory
-    if parsed.problems or not inventory.masters or not _model.Playbook(**arguments["playbook"]).replaces_etcd:
-        return []
-    if not inventory.get_variable(inventory.masters[0], "restore_copy_of", ""):
+    if parsed.problems or not _makes_copy(inventory, arguments):
         return []
     # Other runs should not pay for loading this code.
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._copy import _checks
@@ -558,7 +562,11 @@ def _add_cluster_records(state: _CheckState, templates: _templates.Templates) ->
         asks_for_iptables=_other_tools.asks_for_iptables(state.parsed.other_installer_settings),
     )
     inventory, scale_problems = _scale_record.with_scale(
-        inventory, state.store, abilities=state.arguments["abilities"], directory=directory
+        inventory,
+        state.store,
+        abilities=state.arguments["abilities"],
+        directory=directory,
+        becomes_copy=_makes_copy(inventory, state.arguments),
     )
     play_hosts = state.task_vars.get("ansible_play_hosts_all") or ()
     inventory, version_problems = _version_record.with_versions(

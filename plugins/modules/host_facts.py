@@ -86,7 +86,7 @@ options:
           - What the kernel is checked for.
         type: list
         elements: str
-        choices: [flannel_iptables, flannel_nftables, iptables, ipvs, nftables, policies]
+        choices: [flannel_iptables, flannel_nftables, iptables, ipvs, isolation, nftables, policies]
         default: []
       ipv6:
         description:

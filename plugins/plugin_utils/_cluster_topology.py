@@ -123,7 +123,7 @@ class Destination(TypedDict):
 class Isolation(TypedDict):
     """What the pods and API servers of an isolated cluster reach besides pods. Otherwise the lists are empty."""
 
-    mode: str  # cluster_isolation
+    mode: str  # cluster_isolation; enforce in place of auto in a copy
     allowed: list[Destination]  # cluster_isolation_allows
     name_servers: list[str]  # the addresses among these that have the port of DNS
     kubernetes: list[Destination]  # the API servers and kubelets
@@ -178,6 +178,7 @@ class Scale(TypedDict):
     node_protection: bool
     dns_port: int
     label: str
+    is_copy: bool
 
 
 class Sandbox(TypedDict):

@@ -194,6 +194,11 @@ def test_copy_has_the_objects_but_starts_no_workload_and_claims_nothing(hosts):
     STAGING.follow("copy")
     assert read_files(PRODUCTION.directory) == files
     assert_workloads_are_held(hosts)
+    since = "systemctl show --value --property=ExecMainStartTimestampMonotonic"
+    isolated, served = (
+        int(run_command(hosts["m1"], f"{since} {unit}")) for unit in ("pod-isolation", "kube-apiserver")
+    )
+    assert 0 < isolated < served
     api = connect(STAGING)
     assert read_secret(api, "password", "value") == TEST_SECRET
     assert wait_until("the address of the copy", lambda: read_address(api), within=120) == ADDRESS_OF_COPY
@@ -258,12 +263,6 @@ def test_site_isolates_a_new_node():
     run(STAGING, "site")
     assert_only_the_named_destination_is_reached(ADDRESSES["staging"], WORKER)
     run(STAGING, "smoke_test")
-
-
-def test_inventory_without_the_setting_does_not_end_the_isolation():
-    refused = run(STAGING, "site -e '{cluster_isolation: auto, cluster_isolation_allows: []}'", fails=True)
-    assert "Its pods are isolated" in refused.flat_output
-    assert_only_the_named_destination_is_reached(ADDRESSES["staging"], WORKER)
 
 
 def test_without_isolation_the_database_counts_the_copy():

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds out which network features the kernel supports.
 
-An "ability" is a mode of kube-proxy, a mode of flannel, or the enforcement of NetworkPolicies.
+An "ability" is a mode of kube-proxy, a mode of flannel, the enforcement of NetworkPolicies, or the isolation of pods.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ PROXY_MODES = (IPTABLES, IPVS, NFTABLES)
 FLANNEL_IPTABLES = "flannel_iptables"
 FLANNEL_NFTABLES = "flannel_nftables"
 POLICIES = "policies"
+ISOLATION = "isolation"
 
 UNLOADABLE_PREFIX = "it cannot load "
 
@@ -84,6 +85,12 @@ REQUIREMENTS = {
         },
         "ct state new queue num 100",
     ),
+    # Tables with an owner came with this version.
+    ISOLATION: KernelRequirements(
+        {**_map_options_to_modules("nf_tables", "nft_ct", "nft_reject", "nft_reject_inet"), "NF_TABLES_INET": ""},
+        "ct direction reply accept",
+        version=(5, 12),
+    ),
 }
 
 EXPLANATIONS = {
@@ -96,6 +103,7 @@ EXPLANATIONS = {
         "enforce NetworkPolicies",
         "To do without them, set node_ignores_network_policy: true for this host, or cluster_network_policy: none",
     ),
+    ISOLATION: ("isolate its pods", "Or set cluster_isolation: none, and let a firewall isolate the hosts"),
 }
 """What a kernel cannot do without each ability, and the way around it."""
 

@@ -30,6 +30,8 @@ def observe(options: Mapping[str, Any], *, components: Collection[str]) -> Netwo
     in_use = set(list_needed_abilities(components, read=_files.read_file))
     if _component_table.POLICY_ENGINE in components:
         in_use.add(_abilities.POLICIES)
+    if _component_table.POD_ISOLATION in components:
+        in_use.add(_abilities.ISOLATION)
     # For each kernel feature, the reason why the host lacks it. An empty text means that it is supported.
     abilities = {name: "" if name in in_use else _abilities.observe(name) for name in options["abilities"]}
     section: Network = {"abilities": abilities}

@@ -90,7 +90,7 @@ def _describe_start(plan: _plan.CopyPlan, *, original: str, isolation: Isolation
     else:
         yield (
             "The copy is NOT ISOLATED: once they start, they use the real databases, mail servers and clouds. "
-            "To prevent that, set cluster_isolation: enforce in its inventory."
+            "To prevent that, remove cluster_isolation: none from its inventory."
         )
     yield f"Start them afterwards with: {_policies.RELEASE_COMMAND}"
 

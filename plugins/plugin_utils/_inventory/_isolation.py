@@ -26,6 +26,7 @@ ENFORCE = "enforce"
 KIND = "isolation"
 """The kind of the nodes of an isolated cluster."""
 
+_WITHOUT_ISOLATION = f"Or set {VARIABLE}: none, and put the hosts behind a firewall that lets nothing out"
 _DNS_PORT = 53
 _PORTS = range(1, 2**16)
 _WITH_PORT = re.compile(r"(?:\[(?P<ipv6>.+)\]|(?P<ipv4>[^:]+)):(?P<port>[0-9]{1,5})")
@@ -33,8 +34,14 @@ _TUNNELS = ("vxlan", "wireguard")
 _PROXY_MODES = ("auto", "iptables", "nftables")
 
 
+def _choose_mode(inventory: Inventory) -> str:
+    """A copy has the passwords of its original, so it is isolated unless its inventory says none."""
+    mode: str = inventory.get_setting(VARIABLE)
+    return ENFORCE if mode == "auto" and inventory.scale.is_copy else mode
+
+
 def is_enforced(inventory: Inventory) -> bool:
-    return bool(inventory.get_setting(VARIABLE) == ENFORCE)
+    return _choose_mode(inventory) == ENFORCE
 
 
 def parse_destination(text: str) -> Destination | None:
@@ -56,7 +63,7 @@ def _build_destination(address: str, port: int) -> Destination:
 
 def build_isolation(inventory: Inventory, *, hosts: Mapping[str, Host], api: Api) -> Isolation:
     """Build this part of the topology from an inventory that has no errors."""
-    isolation = Isolation(mode=inventory.get_setting(VARIABLE), allowed=[], name_servers=[], kubernetes=[], etcd=[])
+    isolation = Isolation(mode=_choose_mode(inventory), allowed=[], name_servers=[], kubernetes=[], etcd=[])
     if not is_enforced(inventory):
         return isolation
 
@@ -90,7 +97,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
                 what=f"{show(text)} is not an address or a network, with or without a port",
                 remedy="Write it like 192.0.2.5:5432, 198.51.100.0/24 or [2001:db8::5]:443. Names are not possible",
             )
-    if inventory.get_setting(ALLOWS) and inventory.get_setting(VARIABLE) == "auto":
+    if inventory.get_setting(ALLOWS) and _choose_mode(inventory) == "auto":
         yield Problem(
             place=ALLOWS,
             what=f"pods would reach everything, because {VARIABLE} is not set",
@@ -99,17 +106,17 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     if not is_enforced(inventory):
         return
     for what, remedy in _check_cluster(inventory):
-        yield Problem(place=VARIABLE, what=what, remedy=remedy)
+        yield Problem(place=VARIABLE, what=what, remedy=f"{remedy}. {_WITHOUT_ISOLATION}")
     for node in inventory.nodes:
         for what, remedy in _check_node(inventory, node):
-            yield Problem(hosts=(node,), what=f"{VARIABLE} {what}", remedy=remedy)
+            yield Problem(hosts=(node,), what=f"{VARIABLE} {what}", remedy=f"{remedy}. {_WITHOUT_ISOLATION}")
 
 
 def _check_cluster(inventory: Inventory) -> Findings:
     if inventory.get_setting("cluster_network") != "flannel":
         yield (
             "it needs flannel, because another CNI may send packets past the rules of the nodes",
-            f"Use flannel. Or remove {VARIABLE}, and put the hosts behind a firewall that lets nothing out",
+            "Use flannel",
         )
     if inventory.get_setting("cluster_pools"):
         yield (

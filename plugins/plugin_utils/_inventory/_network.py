@@ -156,6 +156,8 @@ def list_kernel_requirements(inventory: Inventory, node: str, cluster_network: N
                 needed[proxy_mode] = proxy_mode in (mode, cluster_network["proxy_mode"])
     if not _ignores_policy(inventory, node) and cluster_network["policy"] in ("auto", "enforce"):
         needed[_abilities.POLICIES] = POLICY_KIND in cluster_network["node_kinds"]
+    if _isolation.is_enforced(inventory):
+        needed[_abilities.ISOLATION] = True
     if inventory.is_new:
         return needed
     optional = [_abilities.POLICIES] if _may_begin_to_enforce(inventory, cluster_network) else []

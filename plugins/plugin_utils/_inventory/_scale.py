@@ -65,6 +65,7 @@ class ScaleRecord:
         dns_port: the port of CoreDNS that the cluster was built with. Its NetworkPolicies may name it.
         label: what tells a cluster with the default cluster_name from others. It is empty for older clusters, because
             scripts and queries may use the names that these have.
+        is_copy: whether it is a copy of another cluster, and so isolated by default. Older copies lack the entry.
     """
 
     size: int = _size_table.SIZES[0]
@@ -78,6 +79,7 @@ class ScaleRecord:
     node_protection: bool = False
     dns_port: int = FORMER_DNS_PORT
     label: str = ""
+    is_copy: bool = False
 
 
 def grow(former: ScaleRecord, *, nodes: int, in_pools: int, chosen: int) -> ScaleRecord:
@@ -94,6 +96,7 @@ def parse(content: bytes | None) -> ScaleRecord:
     try:
         values = json.loads(content)
         choices = {name: values.get(name) is True for name in NEW_CLUSTER_DEFAULTS}
+        choices["is_copy"] = values.get("is_copy") is True
         port = values.get("dns_port", FORMER_DNS_PORT)
         label = values.get("label", "")
         scale = ScaleRecord(
@@ -124,6 +127,8 @@ def describe_changes(former: ScaleRecord, now: ScaleRecord) -> list[str]:
         lines.append(f"record in {FILE} that CoreDNS listens on port {now.dns_port}")
     if now.label != former.label:
         lines.append(f"record in {FILE} that kubeconfigs, alerts and logs tell this cluster from others")
+    if now.is_copy != former.is_copy:
+        lines.append(f"record in {FILE} that this cluster is a copy, and isolated by default")
     for name, description in NEW_CLUSTER_DEFAULTS.items():
         if getattr(now, name) and not getattr(former, name):
             lines.append(f"record in {FILE} that {description}")

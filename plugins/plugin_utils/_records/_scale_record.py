@@ -32,10 +32,12 @@ def with_scale(
     *,
     abilities: Collection[str] = (),
     directory: str = "",
+    becomes_copy: bool = False,
 ) -> tuple[Inventory, list[Problem]]:
     """Add the record to the inventory, and the default of the pod network that follows from it.
 
     C(abilities) are the features of all kernels that turn on a default. C(directory) is the cluster directory.
+    C(becomes_copy) says whether the run restores the snapshot of another cluster.
     """
     if store is None:
         return inventory, []
@@ -44,13 +46,15 @@ def with_scale(
     except (_local.LocalError, _record.RecordError) as error:
         remedy = (
             f"Restore it from a backup. Or delete it, and set {POD_NETWORK}, addons_coredns_port, "
-            "cluster_network_policy, flannel_mode and workers_kube_proxy_mode to what the cluster has"
+            "cluster_isolation, cluster_network_policy, flannel_mode and workers_kube_proxy_mode to what the cluster has"
         )
         return inventory, [Problem(place=store.directory, what=str(error).rstrip("."), remedy=remedy)]
     is_new = not os.path.exists(store.path(_authority.SIGNING_KEY))
     scale = _with_new_defaults(recorded, abilities) if is_new else recorded
     if _abilities.POLICIES in abilities:
         scale = dataclasses.replace(scale, policies=True)
+    if becomes_copy:
+        scale = dataclasses.replace(scale, is_copy=True)
     if is_new and directory and not scale.label:
         scale = dataclasses.replace(scale, label=_local.name_directory(directory))
     inventory = dataclasses.replace(inventory, scale=scale, is_new=is_new)
@@ -66,7 +70,7 @@ def record(store: _authority.AuthorityStore, topology: Topology, *, apply: bool)
             _local.make_private_directory(store.directory)
             _local.write_private(store.path(_scale.FILE), _scale.render(new))
         except _local.LocalError:
-            if new.pod_network != old.pod_network or new.dns_port != old.dns_port:
+            if new.pod_network != old.pod_network or new.dns_port != old.dns_port or new.is_copy != old.is_copy:
                 raise
             # A read-only directory has to keep working. The size then follows the inventory in both directions.
             return []

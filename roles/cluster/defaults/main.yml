@@ -47,7 +47,7 @@ cluster_network_policy: auto
 cluster_network_policy_failure: closed
 
 # With enforce, pods reach only each other, the API and cluster_isolation_allows. See docs/clusters.md#what-the-isolation-stops.
-# auto isolates nothing, but refuses a cluster that is isolated. none ends the isolation.
+# auto isolates a copy of another cluster, and refuses any other cluster that is isolated. none ends the isolation.
 cluster_isolation: auto
 
 # Addresses or networks that isolated pods and API servers may reach, each with an optional port.

@@ -300,7 +300,7 @@ argument_specs:
       cluster_isolation:
         description:
           - With enforce, pods reach only each other, the API and C(cluster_isolation_allows). See docs/clusters.md#what-the-isolation-stops.
-          - auto isolates nothing, but refuses a cluster that is isolated. none ends the isolation.
+          - auto isolates a copy of another cluster, and refuses any other cluster that is isolated. none ends the isolation.
           - An empty value is refused.
         type: str
         choices: [auto, enforce, none]

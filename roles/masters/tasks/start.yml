@@ -18,6 +18,10 @@
   # Check mode has not started its members.
   when: cluster_topology.etcd_events_urls | length > 0 and not ansible_check_mode
 
+- name: Isolate the master
+  ansible.builtin.include_tasks: isolate.yml
+  when: "'isolation' in __masters_self.kinds"
+
 - name: Start the control plane
   quorate.kubernetes.from_definition:
     part: control_plane

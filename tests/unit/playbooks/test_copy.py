@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from tests.bench.played.cluster import Cluster
@@ -23,7 +25,7 @@ def test_empty_hosts_become_a_copy_that_gets_nothing_of_the_original(tmp_path):
 
     copy = Cluster(tmp_path / "staging", masters=1)
     copy.add_workers(1)
-    copy.variables.update(cluster_name="staging", cluster_isolation="enforce", restore_copy_passphrase=PASSPHRASE)
+    copy.variables.update(cluster_name="staging", restore_copy_passphrase=PASSPHRASE)
     options = "--extra-vars=restore_copy_of=../../production/inventory/snapshots restore_snapshot=latest"
     refused = copy.playbook("restore", options)
     assert (refused.code, refused.calls) == (2, [])
@@ -40,7 +42,16 @@ def test_empty_hosts_become_a_copy_that_gets_nothing_of_the_original(tmp_path):
     assert PASSPHRASE not in sent + run.output
     assert "is ISOLATED" in run.output
 
-    copy.variables["cluster_isolation"] = "auto"
+    applied = [arguments for host, module, arguments in run.calls if (host, module) == ("m1", "components")]
+    started = [component["name"] for arguments in applied for component in arguments["components"]]
+    assert started.index("pod-isolation") < started.index("kube-apiserver")
+
     copy.add_workers(1)
+    copy.playbook("site").ok()
+    assert all("pod-isolation" in copy.host(name).state["components"] for name in ("m1", "w0001", "w0002"))
+
+    # An older copy has the setting in place of the record.
+    record = copy.inventory / "pki/scale.json"
+    record.write_text(json.dumps({**json.loads(record.read_text()), "is_copy": False}))
     refused = copy.playbook("site", "--limit=w0002")
     assert (refused.code, "Its pods are isolated" in refused.output) == (2, True), refused.output

@@ -2,10 +2,24 @@
 
 from __future__ import annotations
 
+import dataclasses
+
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _isolation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _isolation, _scale, _topology
 from tests.unit.plugins.plugin_utils._inventory.test_topology import fact, inventory
+
+
+def copy(**settings):
+    return dataclasses.replace(inventory(**settings), scale=_scale.ScaleRecord(is_copy=True))
+
+
+@pytest.mark.parametrize(("mode", "is_isolated"), [("auto", True), ("enforce", True), ("none", False)])
+def test_copy_is_isolated_unless_it_says_none(mode, is_isolated):
+    cluster = copy(cluster_isolation=mode, cluster_isolation_allows=["192.0.2.5"])
+    assert list(_isolation.find_problems(cluster)) == []
+    for host in _topology.build_topology(cluster)["hosts"].values():
+        assert ("isolation" in host["kinds"], "isolation" in host["expects"]["abilities"]) == (is_isolated,) * 2
 
 
 @pytest.mark.parametrize(
@@ -44,6 +58,8 @@ def test_wrong_destination_is_refused(text):
 def test_what_cannot_be_isolated_is_refused(settings, words):
     assert words in next(_isolation.find_problems(inventory(cluster_isolation="enforce", **settings))).what
     assert list(_isolation.find_problems(inventory(**settings))) == []
+    assert "cluster_isolation: none" in next(_isolation.find_problems(copy(**settings))).remedy
+    assert list(_isolation.find_problems(copy(cluster_isolation="none", **settings))) == []
 
 
 @pytest.mark.parametrize(("mode", "problems"), [("auto", 1), ("enforce", 0), ("none", 0)])
