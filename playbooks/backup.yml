@@ -1,6 +1,6 @@
 ---
 # Saves an etcd snapshot on a member and on the control node, and the CAs and keys in an encrypted archive.
-# It checks that the archive decrypts the snapshot. With cluster_remote, both also go there.
+# It fails unless the archive decrypts the snapshot. With cluster_remote, both also go there.
 # Manual: docs/backup.md#make-a-backup
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml

@@ -62,7 +62,7 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.etcd
         tasks_from: send_snapshot
-      when: cluster_topology.remote | length > 0 and not __pki_backup.problem
+      when: cluster_topology.remote | length > 0 and __pki_backup.fits
 
     - name: Find out for the alerts when Velero has last saved each volume
       quorate.kubernetes.cluster_info:
@@ -89,3 +89,8 @@
       ansible.builtin.fail:
         msg: "{{ __pki_backup.problem }}"
       when: __pki_backup.problem | length > 0
+
+    - name: Fail if the snapshot is only on a member
+      ansible.builtin.fail:
+        msg: The backup is incomplete, because its snapshot would be lost with the etcd member. Remove the empty etcd_snapshot_destination.
+      when: etcd_snapshot_destination | length == 0 and not __backup_if_set_up

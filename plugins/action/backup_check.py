@@ -5,20 +5,28 @@
 
 from __future__ import annotations
 
+import json
 import os
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _keys, _snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _generations
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _generations
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
 
+NO_PASSPHRASE = (
+    "The backup is incomplete: it has no CAs and keys, because they are never saved without a passphrase. "
+    "Without them, nobody can read the Secrets in the snapshot. "
+    "Set pki_archive_passphrase, and run backup again. See docs/backup.md#make-a-backup."
+)
 NOT_CONFIRMED = (
     "Only the snapshot was saved, because no master has confirmed that {pki_directory} is complete and current. "
     "Older archives were kept, and no snapshot was sent. Run backup again when a master is reachable."
@@ -37,9 +45,10 @@ MISSING_KEY = (
     "{problems}No snapshot was sent. Put that key into encryption/former.json of pki. "
     "If it is lost, delete or replace these objects. Then run backup again."
 )
-USER_KEY = (
-    "The snapshot has values that the provider {provider} encrypts. "
-    "Its key {name} is not in pki, so keep that safe yourself."
+EXTERNAL_KEYS = (
+    "The backup is incomplete: a restore also needs {keys}. No archive can have these keys. "
+    "Make sure that you still have them after the loss of all hosts and of the control node. "
+    "Then confirm that in the inventory, and run backup again: pki_archive_external_keys: {names}"
 )
 NO_VOLUMES = "The backup does not contain the data of {number} PersistentVolume{s}. Back that up separately: see docs/volumes.md."
 NOT_LATEST = (
@@ -53,6 +62,7 @@ class ActionModule(_base.LocalAction):
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "archive": {"type": "path"},
+        "external_keys": {"type": "list", "elements": "str", "default": [], "no_log": False},
         "own_encryption": {"type": "bool", "default": False},
         "passphrase": {"type": "str", "required": True, "no_log": True},
         "pki_directory": {"type": "path", "required": True},
@@ -65,11 +75,12 @@ class ActionModule(_base.LocalAction):
         problem = _explain_missing_archive(arguments)
         if problem:
             saved = "snapshot" if arguments["snapshot"] else "none"
-            return {"backup": saved, "problem": problem}
+            return {"backup": saved, "fits": False, "problem": problem}
         if self._task.check_mode:
-            return {"backup": "none", "problem": ""}
+            signed = _list_signer_keys(_archive.read_directory(arguments["pki_directory"]))
+            return {"backup": "none", "fits": True, "problem": _explain_external_keys(signed, arguments)}
         if not arguments["snapshot"]:
-            return {"backup": "none", "problem": "", "warnings": [NOT_FETCHED]}
+            return {"backup": "none", "fits": False, "problem": "", "warnings": [NOT_FETCHED]}
 
         snapshot = Path(arguments["snapshot"])
         volumes = _count_volumes(snapshot)
@@ -81,9 +92,9 @@ class ActionModule(_base.LocalAction):
 
 
 def _explain_missing_archive(arguments: Mapping[str, Any]) -> str:
-    """Explain why the keys were not saved although a passphrase is set. Return an empty string otherwise."""
+    """Explain why the keys were not saved. Return an empty string if they were."""
     if not arguments["passphrase"]:
-        return ""
+        return NO_PASSPHRASE
     pki_directory = arguments["pki_directory"]
     if not _memory.read().checked:
         return NOT_CONFIRMED.format(pki_directory=pki_directory)
@@ -97,8 +108,6 @@ def _check_backup(snapshot: Path, arguments: Mapping[str, Any], topology: Topolo
     """Decrypt a value of the snapshot with each key from the archive. Return the result of the task."""
     try:
         warnings = _check_is_latest(snapshot, topology)
-        if not arguments["archive"]:
-            return {"backup": "snapshot", "problem": "", "warnings": warnings}
         required_keys = _snapshot.list_required_keys(_snapshot.read_values(snapshot))
         files = _read_saved_archive(arguments, topology)
     except (_archive.ArchiveError, _client.StorageError, _local.LocalError, _snapshot.SnapshotError, OSError) as error:
@@ -115,9 +124,33 @@ def _check_backup(snapshot: Path, arguments: Mapping[str, Any], topology: Topolo
             resources=", ".join(lost_keys[0].resources),
             problems="".join(f"{problem} " for problem in search.problems),
         )
-        return {"backup": "snapshot", "problem": message, "warnings": warnings}
-    warnings += [USER_KEY.format(provider=key.provider, name=key.name) for key in search.missing]
-    return {"backup": "whole", "problem": "", "warnings": warnings}
+        return {"backup": "snapshot", "fits": False, "problem": message, "warnings": warnings}
+
+    external_keys = _list_signer_keys(files)
+    for key in search.missing:
+        external_keys[key.name] = f"the key {show_name(key.name)} of the encryption provider {show_name(key.provider)}"
+    problem = _explain_external_keys(external_keys, arguments)
+    return {"backup": "snapshot" if problem else "whole", "fits": True, "problem": problem, "warnings": warnings}
+
+
+def _list_signer_keys(files: Mapping[str, bytes]) -> dict[str, str]:
+    """Describe the key of each CA that only an external signer has, by the name of the CA."""
+    return {
+        name: f"the external signer of the CA {name}"
+        for name in _model.ALL_AUTHORITIES
+        if f"{name}/{_authority.EXTERNAL_SIGNER}" in files and f"{name}/{_authority.KEY}" not in files
+    }
+
+
+def _explain_external_keys(descriptions: Mapping[str, str], arguments: Mapping[str, Any]) -> str:
+    """Name the keys outside of the archive that the user has not confirmed to keep. Empty if there are none."""
+    unconfirmed = [name for name in descriptions if name not in arguments["external_keys"]]
+    if not unconfirmed:
+        return ""
+    return EXTERNAL_KEYS.format(
+        keys=", ".join(descriptions[name] for name in unconfirmed),
+        names=json.dumps([*arguments["external_keys"], *unconfirmed]),
+    )
 
 
 def _count_volumes(snapshot: Path) -> int:

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _passphrases,
     _x509,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "confirmed_only": {"type": "bool", "default": False},
@@ -32,11 +32,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "pki_passphrase": {"type": "str", "default": "", "no_log": True},
 }
 
-NO_PASSPHRASE = (
-    "There is no backup of the CAs and keys in {pki_directory}, because keys are never saved without a passphrase. "
-    "Set pki_archive_passphrase, or copy the directory yourself. "
-    "Without its encryption keys, nobody can read the Secrets in a snapshot."
-)
 INCOMPLETE = (
     "{path} is not a usable backup, because pki lacks {missing}. No archive was deleted. "
     "Restore the files, and run the playbook backup."
@@ -59,7 +54,7 @@ class ActionModule(_base.LocalAction):
         sources = task_vars.get("ansible_inventory_sources") or []
         path = os.path.join(_snapshot_files.choose_safe_directory(directory, sources=sources), name)
         if not arguments["passphrase"]:
-            return {"changed": False, "plan": [], "removed": [], "warnings": [NO_PASSPHRASE.format(**arguments)]}
+            return {"changed": False, "plan": [], "removed": []}
         try:
             if arguments["confirmed_only"] and not _is_confirmed(arguments["pki_directory"]):
                 return {"changed": False, "plan": [], "removed": []}
@@ -68,7 +63,7 @@ class ActionModule(_base.LocalAction):
             )
             if sharing_warnings:
                 arguments = {**arguments, "keep": 0}
-            result = self._save(path, arguments)
+            result = self._save(path, arguments, records=_read_records(task_vars))
         except (_archive.ArchiveError, _local.LocalError, OSError) as error:
             return {
                 "failed": True,
@@ -80,7 +75,7 @@ class ActionModule(_base.LocalAction):
             result["warnings"] = warnings
         return result
 
-    def _save(self, path: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
+    def _save(self, path: str, arguments: Mapping[str, Any], *, records: Mapping[str, str]) -> dict[str, Any]:
         files = _read_pki(arguments["pki_directory"], arguments["passphrase"])
         if os.path.lexists(path):
             if _read_archive(path, arguments["passphrase"]) == files:
@@ -110,20 +105,25 @@ class ActionModule(_base.LocalAction):
             {**archives, new_name: files}, among=expired, pki_passphrase=pki_passphrase
         )
         if not self._task.check_mode:
-            self._write(path, files, arguments["passphrase"])
+            self._write(path, files, passphrase=arguments["passphrase"], records=records)
             for name in to_delete:
                 os.unlink(os.path.join(directory, name))
         plan = [f"save {len(files)} files in {path}"]
         plan += [f"delete {name}" for name in to_delete]
         return {"changed": True, "plan": plan, "removed": to_delete, "warnings": warnings}
 
-    def _write(self, path: str, files: dict[str, bytes], passphrase: str) -> None:
+    def _write(self, path: str, files: dict[str, bytes], *, passphrase: str, records: Mapping[str, str]) -> None:
         _snapshot_files.make_directory(os.path.dirname(path))
         _git.ignore_file(path)
-        _local.write_private(path, _archive.create_archive(files, passphrase))
+        _local.write_private(path, _archive.create_archive(files, passphrase, records=records))
         if _read_archive(path, passphrase) != files:
             os.unlink(path)
             raise _archive.ArchiveError("The new archive was damaged, so it was deleted. Check the disk.")
+
+
+def _read_records(task_vars: Mapping[str, Any]) -> dict[str, str]:
+    topology = _cluster_topology.find_topology(task_vars)
+    return _files.read_all(topology["directory"]) if topology else {}
 
 
 def _read_pki(directory: str, passphrase: str) -> dict[str, bytes]:

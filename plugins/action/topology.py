@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
     merge,
     render,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx, _inventory_sources
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx, _inventory_sources, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks as _addon_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
@@ -52,8 +52,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import GROUPS, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock, _waiting
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _inventory_check
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import (
+    _files,
     _inventory_records,
     _memory,
     _scale_record,
@@ -355,6 +356,7 @@ class ActionModule(_base.LocalAction):
     def _run_checks(self, state: _CheckState) -> None:
         """Complete the inventory with the records, and collect all its problems and warnings."""
         templates = _templates.Templates(self, state.task_vars)
+        _take_archived_records(state)
         _add_host_records(state)
         _add_cluster_records(state, templates)
         _check_addresses_are_known(state)
@@ -526,6 +528,17 @@ def _check_before_reading(hosts: list[str], hostvars: Mapping[str, Any], *, take
         return [EMPTY_LIMIT]
     # All other checks would read such facts in place of the variables.
     return _shadowing_facts.find_problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
+
+
+def _take_archived_records(state: _CheckState) -> None:
+    """Update the records from a key archive that the user has unpacked."""
+    store = _ca_check.find_ca_store(state.parsed.settings, folder=state.state_directory)
+    if not store or not state.state_directory:
+        return
+    try:
+        state.warnings += _files.update_from_archive(state.state_directory, store.path(_archive.RECORDS_FILE)).warnings
+    except _local.LocalError as error:
+        state.problems.append(Problem(place="pki", what=str(error), remedy="Correct that, and run again"))
 
 
 def _add_host_records(state: _CheckState) -> None:

@@ -28,9 +28,15 @@ options:
     description:
       - File that M(quorate.kubernetes.pki_archive) has saved.
     type: path
+  external_keys:
+    description:
+      - The keys outside of the archive that the user keeps, as in C(pki_archive_external_keys).
+    type: list
+    elements: str
+    default: []
   own_encryption:
     description:
-      - Whether the API servers have an encryption configuration of the user. A key that the archive lacks is then only a warning.
+      - Whether the API servers have an encryption configuration of the user. A key that the archive lacks then has to be in O(external_keys).
     type: bool
     default: false
   passphrase:

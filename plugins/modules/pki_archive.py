@@ -13,6 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Saves the whole directory of the authorities. An etcd snapshot is useless without the keys that encrypt its Secrets. A cluster cannot be
     repaired without its authorities.
+  - The archive also has the cluster records. The first run after it was unpacked merges them with those of the control node.
   - The archive is a compressed tar archive in the format of C(ansible-vault). Only its owner can read it.
   - The module reads the new archive back and compares it before it deletes older ones.
   - It fails if the directory is older or less complete than the newest archive, unless masters have confirmed it in this run.
@@ -42,7 +43,7 @@ options:
   passphrase:
     description:
       - Encrypts the archive. Nobody can open the archive without it. White space at its ends is ignored, as by C(ansible-vault).
-      - If it is empty, the module saves nothing and returns a warning.
+      - If it is empty, the module saves nothing. M(quorate.kubernetes.backup_check) reports that.
     type: str
     required: true
   path:

@@ -31,7 +31,7 @@ def measure_restore(inventory: Path) -> tuple[float, float]:
     api = connect(inventory / "admin.kubeconfig")
     create_config_map(api, MARKER)
     masters = api.get("/api/v1/nodes", query={"labelSelector": "node-role.kubernetes.io/control-plane"})["items"]
-    run_playbook(inventory, "backup")
+    run_playbook(inventory, "backup", pki_archive_passphrase="a-passphrase-of-the-test")
     timed([*LAB, "replace", *(master["metadata"]["name"] for master in masters)])
 
     began = time.monotonic()

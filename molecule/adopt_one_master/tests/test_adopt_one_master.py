@@ -128,6 +128,10 @@ def test_rollback_needs_the_daemon_set_and_restores_the_files_of_the_user(hosts)
 
 
 def test_finished_cluster_is_an_ordinary_one(hosts):
+    settings = {"pki_archive_passphrase": "a passphrase of the test"}
+    (variables := SURVEYED / "group_vars/all/backup.yml").write_text(yaml.safe_dump(settings))
+    assert "the key key1 of the encryption provider" in run_playbook("backup", inventory=SURVEYED).flat_output
+    variables.write_text(yaml.safe_dump({**settings, "pki_archive_external_keys": ["key1"]}))
     run("backup")
     run("drill")
     run("adopt_finish", "-e", "adopt_confirmed=kubernetes")

@@ -48,6 +48,9 @@ def test_each_cluster_has_a_timer_that_saves_its_own_backup(tmp_path):
     try:
         for name in ADDRESSES:
             control_node.run_command(
+                f"echo 'pki_archive_passphrase: passphrase of {name}' >>{control_node.INVENTORY}/{name}/inventory/group_vars/all.yml"
+            )
+            control_node.run_command(
                 f"cd {control_node.INVENTORY}/{name} && {control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook "
                 "-i inventory/hosts.yml quorate.kubernetes.schedule_backup --become"
             )

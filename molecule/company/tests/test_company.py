@@ -150,7 +150,7 @@ def test_cluster_is_built_below_the_root(company):
     masters = yaml.safe_load((LAB_INVENTORY / "hosts.yml").read_text())["masters"]
     TEAM.write("inventory/hosts.yml", yaml.safe_dump({"masters": masters, "workers": {"hosts": {"m1": None}}}))
     TEAM.write(VARIABLES, (LAB_INVENTORY / "group_vars/all/lab.yml").read_text())
-    TEAM.set(pki_archive_passphrase=TEST_SECRET)
+    TEAM.set(pki_archive_passphrase=TEST_SECRET, pki_archive_external_keys=list(IN_VAULT))
     trust(company.root)
     run("site")
 

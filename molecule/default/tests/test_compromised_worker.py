@@ -95,7 +95,11 @@ def test_worker_gets_no_secrets_of_other_hosts(
     run = assert_ok(run_playbook("site", inventory=falsified_inventory))
     assert [name for name, count in run.changed.items() if count] == [compromised], run.last_lines
     assert hosts[compromised].file(KUBELET).exists
-    assert_ok(run_playbook("backup", inventory=falsified_inventory))
+    assert_ok(
+        run_playbook(
+            "backup", "--extra-vars=pki_archive_passphrase=a-passphrase-of-the-test", inventory=falsified_inventory
+        )
+    )
     secrets = search_patterns({**control_node_secrets(inventory), **host_secrets(other_hosts)})
     found = search_files(
         {**secrets, "ANSIBLE_MODULE_ARGS": "what Ansible sends"}, f"{FOLDER}/sent", address=addresses[compromised]

@@ -63,7 +63,7 @@ def test_new_cluster_is_the_same_as_with_a_newer_ansible(run_oldest: Callable[..
 def test_operations_leave_a_cluster_that_matches_the_inventory(run_oldest: Callable[..., Run], inventory: Path) -> None:
     run_oldest("monitoring", OPTIONS)
     run_oldest("renew_certificates", OPTIONS, "--extra-vars=pki_renew=kubelet")
-    run_oldest("backup", OPTIONS)
+    run_oldest("backup", OPTIONS, "--extra-vars=pki_archive_passphrase=a-passphrase-of-the-test")
     snapshot = max((inventory / "snapshots").glob("*.db"))
     run_oldest("restore", OPTIONS, f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes")
     assert_unchanged(assert_ok(run_playbook("site", OPTIONS, inventory=inventory)))

@@ -123,7 +123,7 @@ def test_it_starts_anew(play, api, eventsctl):
 
 def test_restore_starts_it_anew(play, inventory, api, eventsctl):
     before = cluster_id(eventsctl, "m1")
-    assert_ok(play("backup"))
+    assert_ok(play("backup", "--extra-vars=pki_archive_passphrase=a-passphrase-of-the-test"))
     snapshot = max((inventory / "snapshots").glob("*.db"))
     assert_ok(play("restore", restore_snapshot=str(snapshot), restore_confirmed="kubernetes"))
     assert cluster_id(eventsctl, "m1") != before

@@ -143,6 +143,8 @@ class TestReadme:
         run = user.follow("readme-build")
         assert list_ready_nodes(run) == NODES
         assert set(smoke_test_results(run)) - {"skipped"} == {"passed"}
+        assert {path.suffix for path in (user.directory / "inventory/snapshots").glob("2*")} == {".db", ".vault"}
+        assert (user.home / "cluster.passphrase").read_text().strip() not in run.output
 
     def test_clone_and_package_have_no_secret(self, user, package):
         assert user.type(f"git -C {user.clone} status --porcelain").output == ""

@@ -201,14 +201,14 @@ def test_timer_makes_backups_and_every_control_node_learns_of_them(anna, invento
     assert "etcd-snapshot.timer" in run_command(hosts["m2"], "systemctl list-timers")
     control_node.create(tmp_path, inventory=link_inventory(inventory, tmp_path / "inventory"), programs=[])
     schedule = f"{control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook -i {control_node.INVENTORY} quorate.kubernetes.schedule_backup"
-    control_node.run_command(
-        f"{schedule} --become && systemctl is-active quorate-backup.timer && systemctl start quorate-backup.service"
-    )
+    assert "Set pki_archive_passphrase" in " ".join(control_node.run_command(f"! {schedule} --become 2>&1").split())
+    variables = f"{control_node.INVENTORY}/group_vars/all/keys.yml"
+    set_passphrase = f"echo 'pki_archive_passphrase: passphrase of the team' > {variables}"
+    control_node.run_command(f"{set_passphrase} && {schedule} --become && systemctl is-active quorate-backup.timer")
+    # A timer without a passphrase fails, and still saves its snapshot.
+    control_node.run_command(f"rm {variables} && ! systemctl start quorate-backup.service")
     assert backup_findings(anna) == ["the last backup has no CAs and keys"]
-    control_node.run_command(
-        f"echo 'pki_archive_passphrase: passphrase of the team' > {control_node.INVENTORY}/group_vars/all/keys.yml"
-    )
-    control_node.run_command("systemctl start quorate-backup.service")
+    control_node.run_command(f"{set_passphrase} && systemctl start quorate-backup.service")
     assert backup_findings(anna) == []
     assert "quorate-backup" not in control_node.run_command(
         f"{schedule} -e pki_backup_timer=false >&2 && ls /etc/systemd/system"

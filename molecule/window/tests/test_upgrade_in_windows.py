@@ -96,7 +96,9 @@ def test_second_window_upgrades_one_worker(api, available, in_window):
 
 def test_backup_and_status_work_between_the_windows(inventory):
     snapshots = set(inventory.glob("snapshots/*.db"))
-    assert_ok(run_playbook("backup", inventory=inventory))
+    assert_ok(
+        run_playbook("backup", "--extra-vars=pki_archive_passphrase=a-passphrase-of-the-test", inventory=inventory)
+    )
     assert set(inventory.glob("snapshots/*.db")) > snapshots
     assert_ok(run_playbook("status", "--extra-vars=status_wait=120", inventory=inventory))
     findings = json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))["findings"]

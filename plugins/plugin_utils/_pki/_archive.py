@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import gzip
 import io
+import json
 import os
 import re
 import tarfile
@@ -20,6 +21,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _timesta
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _generations, _vault
 
 NAME_PATTERN = re.compile(rf"{_timestamp.PATTERN}\.pki\.vault")
+
+RECORDS_FILE = ".records.json"
+"""The cluster records in an archive. They are below pki, so that unpacking it overwrites no newer record."""
 
 
 class ArchiveError(Exception):
@@ -68,19 +72,23 @@ def unpack(content: bytes, *, below: str = "pki/") -> dict[str, bytes]:
     return files
 
 
-def create_archive(files: Mapping[str, bytes], passphrase: str) -> bytes:
-    """Pack the files and encrypt the result."""
+def create_archive(files: Mapping[str, bytes], passphrase: str, *, records: Mapping[str, str] | None = None) -> bytes:
+    """Pack the files of pki and the text of each record, and encrypt the result."""
     if not _vault.strip_passphrase(passphrase):
         raise ArchiveError("The passphrase is only white space. Correct pki_archive_passphrase.")
+    if records:
+        files = {**files, RECORDS_FILE: json.dumps(records).encode()}
     return _vault.encrypt(pack(files), passphrase)
 
 
 def open_archive(content: bytes, passphrase: str) -> dict[str, bytes]:
-    """Decrypt an archive and return its files."""
+    """Decrypt an archive and return the files of pki."""
     try:
-        return unpack(_vault.decrypt(content, passphrase))
+        files = unpack(_vault.decrypt(content, passphrase))
     except _vault.VaultError as error:
         raise ArchiveError(str(error)) from None
+    files.pop(RECORDS_FILE, None)
+    return files
 
 
 def select_expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]:

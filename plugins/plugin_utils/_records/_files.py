@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import json
 import os
 from collections.abc import Callable, Mapping
 
@@ -48,6 +49,12 @@ def read(directory: str, name: str) -> str:
     return _local.decode_text(content or b"")
 
 
+def read_all(directory: str) -> dict[str, str]:
+    """Return the text of each record that exists, by its name."""
+    texts = {name: read(directory, name) for name in _revision.SUBJECTS}
+    return {name: text for name, text in texts.items() if text}
+
+
 def write(directory: str, name: str, text: str) -> None:
     """Replace the entries of a record. Its comments stay."""
     old_text = read(directory, name)
@@ -61,6 +68,21 @@ def update(directory: str, theirs: Mapping[str, str], *, source: str) -> UpdateR
         for name in _revision.SUBJECTS:
             if name in theirs:
                 _update_record(directory, name, theirs[name], source=source, result=result)
+    return result
+
+
+def update_from_archive(directory: str, path: str) -> UpdateResult:
+    """Take in the records of an unpacked key archive, if C(path) exists. The archive itself keeps them."""
+    content = _local.read(path)
+    if content is None:
+        return UpdateResult()
+    try:
+        archived = json.loads(content)
+    except ValueError:
+        raise _local.LocalError(f"{path} is damaged. Unpack the key archive again.") from None
+    result = update(directory, archived, source="the key archive")
+    with contextlib.suppress(_local.LocalError):  # The directory may be read-only.
+        _local.remove(path)
     return result
 
 

@@ -56,10 +56,13 @@ pki_user_namespace: ""
 pki_user_role: edit
 
 # Encrypted archives of pki_directory, which the playbook backup saves: their directory, the number to keep, and their passphrase.
-# Without a passphrase no archive is saved. Store the passphrase separately from the archives.
+# Without a passphrase the playbook fails. Store the passphrase separately from the archives.
 pki_archive_directory: "{{ cluster_topology.directory }}/snapshots"
 pki_archive_keep: 7
 pki_archive_passphrase: "{{ pki_passphrase }}"
+
+# Keys that no archive can have, and that you keep yourself: those of your own encryption configuration, and CAs with an external signer.
+pki_archive_external_keys: []
 
 # Timer on the control node that runs backup: whether the playbook schedule_backup installs or removes it, and when it runs.
 pki_backup_timer: true

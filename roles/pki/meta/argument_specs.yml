@@ -210,6 +210,13 @@ argument_specs:
           - An older one also stays if it has the last copy of an encryption key, or another passphrase.
         type: int
         default: 7
+      pki_archive_external_keys:
+        description:
+          - Names of the keys that no archive can have, and that you keep yourself. C(backup) fails if a restore would need another one, and names it.
+          - These are the keys and KMS providers of your own encryption configuration, and the CAs with an external signer.
+        type: list
+        elements: str
+        default: []
       pki_archive_passphrase:
         description:
           - Passphrase of the archives. By default O(pki_passphrase). Store it separately from the archives.

@@ -3,6 +3,7 @@
   quorate.kubernetes.backup_check:
     snapshot: "{{ __pki_snapshot or omit }}"
     archive: "{{ __pki_archived.path | default(omit) }}"
+    external_keys: "{{ pki_archive_external_keys | quorate.kubernetes.as_list }}"
     own_encryption: >-
       {{ 'encryption-provider-config' in hostvars[cluster_topology.masters[0]].masters_api_server_flags | default({})
       | quorate.kubernetes.as_declared('masters_api_server_flags') }}

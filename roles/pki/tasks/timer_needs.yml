@@ -7,6 +7,29 @@
   vars:
     __pki_timer_lacks: "{{ __pki_timer_needs | reject('in', __pki_timer_has) | list }}"
 
+- name: Check that the backups of the timer would be whole
+  when: __pki_timer_saves_backups
+  block:
+    - name: Check that the archives have a passphrase
+      ansible.builtin.assert:
+        that: __pki_timer_passphrase | bool
+        fail_msg: Each backup would fail, because the keys are never saved without a passphrase. Set pki_archive_passphrase.
+        quiet: true
+
+    - name: Check that the snapshots leave the members
+      ansible.builtin.assert:
+        that: hostvars[__pki_timer_member].etcd_snapshot_destination | default('snapshots') is truthy
+        fail_msg: Each backup would fail, because its snapshot would stay on an etcd member. Remove the empty etcd_snapshot_destination.
+        quiet: true
+
+    - name: Check that the keys outside of the archives are confirmed
+      ansible.builtin.assert:
+        that: not __pki_timer_has_external_keys | bool or hostvars[__pki_timer_member].pki_archive_external_keys is defined
+        fail_msg: >-
+          The cluster has keys that no archive can have. Run the playbook backup, which names them, and set pki_archive_external_keys.
+          If it names none, set that to [].
+        quiet: true
+
 - name: Check that the timer can read the backup storage
   ansible.builtin.assert:
     that: not cluster_topology.remote.problem | default('')

@@ -123,6 +123,11 @@ class Cluster:
                 if name in hosts:
                     hosts[name] = {"node_address": address}
 
+    def allow_backups(self) -> None:
+        """Set what the playbook backup needs."""
+        self.variables.pop("etcd_snapshot_destination", None)
+        self.variables["pki_archive_passphrase"] = "passphrase of the archives"
+
     def add_workers(self, number: int) -> list[str]:
         """Put empty hosts into the inventory."""
         first = len(self.groups["workers"]) + 1

@@ -183,11 +183,21 @@ def test_timer_that_would_fail_is_not_installed(project, playbook, variables, ca
 
 
 @pytest.mark.long
-def test_timer_without_any_passphrase_is_installed_with_a_warning(project):
-    code, output = schedule(project, "schedule_backup")
-    assert (code, "saves only snapshots" in output, (project / "quorate-backup.service").exists()) == (0, True, True), (
-        output
-    )
+@pytest.mark.parametrize(
+    ("variables", "remedy"),
+    [
+        ({}, "Set pki_archive_passphrase"),
+        ({"pki_archive_passphrase": PASSPHRASE, "etcd_snapshot_destination": ""}, "Remove the empty"),
+        (
+            {"pki_archive_passphrase": PASSPHRASE, "masters_api_server_flags": {"encryption-provider-config": "/a"}},
+            "set pki_archive_external_keys",
+        ),
+    ],
+    ids=["passphrase", "destination", "own encryption"],
+)
+def test_timer_whose_backups_would_be_incomplete_is_not_installed(project, variables, remedy):
+    code, output = schedule(project, "schedule_backup", **variables)
+    assert (code, remedy in output, list(project.glob("*.service"))) == (2, True, []), output
 
 
 @pytest.mark.long

@@ -297,7 +297,7 @@ def _save_backup(run: Run) -> None:
     cluster.count_change("m1")
     _send_state(run, required="all")
     check = run.call(backup_check, archive=archive.get("path"), snapshot=str(snapshot), **options)
-    if cluster.setup.remote and not check["problem"]:
+    if cluster.setup.remote and check["fits"]:
         run.call(remote_snapshot, remote=cluster.storage.path, path=str(snapshot), keep=2)
     if check["backup"] == "whole":
         cluster.good_backups.add(snapshot.name)

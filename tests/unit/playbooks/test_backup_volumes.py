@@ -22,7 +22,7 @@ def back_up(cluster):
 
 def test_times_of_volumes_are_recorded_and_outlast_a_failure_of_the_probe(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
-    del cluster.variables["etcd_snapshot_destination"]
+    cluster.allow_backups()
     cluster.add_workers(1)
     cluster.playbook("site").ok()
     assert back_up(cluster) == (False, None)

@@ -21,6 +21,7 @@ HOLDER = {"user": "anna", "machine": "laptop", "playbook": "upgrade", "since": "
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
     found = Cluster(tmp_path_factory.mktemp("played"))
+    found.allow_backups()
     found.add_workers(2)
     found.playbook("site").ok()
     return found

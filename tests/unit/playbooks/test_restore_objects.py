@@ -11,7 +11,7 @@ pytestmark = pytest.mark.long
 
 def test_bad_input_reaches_no_master(tmp_path):
     cluster = Cluster(tmp_path)
-    del cluster.variables["etcd_snapshot_destination"]
+    cluster.allow_backups()
     cluster.add_workers(1)
     cluster.playbook("site").ok()
     cluster.playbook("backup").ok()

@@ -105,7 +105,7 @@ def test_killed_completion_can_only_be_repeated(cluster):
 
 
 def test_lost_masters_get_the_new_version_once_the_record_of_the_trial_is_corrected(cluster):
-    del cluster.variables["etcd_snapshot_destination"]
+    cluster.allow_backups()
     cluster.variables["cluster_version"] = NEW
     cluster.playbook("backup").ok()
     for name in cluster.groups["masters"]:

@@ -22,6 +22,7 @@ __pki_backup_timer:
   user: "{{ pki_backup_user }}"
   failure_unit: "{{ pki_backup_failure_unit }}"
   command: "{{ __pki_inventories + pki_backup_arguments | quorate.kubernetes.as_list + ['quorate.kubernetes.backup'] }}"
+  saves_backups: true
 
 __pki_timer_service: "{{ lookup('ansible.builtin.template', __pki_timer.unit_template) }}"
 __pki_timer_name: >-
@@ -54,6 +55,7 @@ __pki_timer_options: [--extra-vars=cluster_lock_timeout=43200]
 __pki_timer_trial:
   - --check
   - "--extra-vars={{ {'__pki_timer_needs': __pki_timer_has | reject('in', __pki_timer.can_do_without | default([])) | list} | to_json }}"
+  - "--extra-vars={{ {'__pki_timer_saves_backups': __pki_timer.saves_backups | default(false)} | to_json }}"
   - quorate.kubernetes.stages.timer_check
 
 # Without one of these, a backup would succeed and save less.
@@ -61,3 +63,11 @@ __pki_timer_has: "{{ (['pki_archive_passphrase'] if __pki_timer_passphrase | boo
 __pki_timer_passphrase: >-
   {{ hostvars[cluster_topology.masters[0]].pki_archive_passphrase | default(hostvars[cluster_topology.masters[0]].pki_passphrase)
   | default(pki_archive_passphrase) | length > 0 }}
+
+# The playbook backup takes its settings from a member.
+__pki_timer_member: "{{ cluster_topology.etcd[0] }}"
+__pki_timer_has_external_keys: >-
+  {{ (hostvars[cluster_topology.masters[0]].masters_api_server_flags | default({})
+  | quorate.kubernetes.as_declared('masters_api_server_flags')).get('encryption-provider-config') is string
+  or ['kubernetes', 'etcd', 'front_proxy'] | map('regex_replace', '$', '/sign') | map('regex_replace', '^', pki_directory ~ '/')
+  | select('file') | list | length > 0 }}

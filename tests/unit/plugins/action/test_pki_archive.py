@@ -68,10 +68,9 @@ def test_check_mode_saves_nothing(folder: Path) -> None:
     assert archives(folder) == [OLD]
 
 
-def test_warning_without_a_passphrase(folder: Path) -> None:
+def test_nothing_is_saved_without_a_passphrase(folder: Path) -> None:
     result = save(folder, given="")
     assert result.returncode == 0
-    assert "There is no backup of the CAs and keys" in " ".join((result.stdout + result.stderr).split())
     assert archives(folder) == [OLD]
 
 

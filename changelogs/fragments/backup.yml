@@ -1,0 +1,10 @@
+---
+breaking_changes:
+  - backup - fails without a passphrase, after it has saved the snapshot. So a timer keeps saving snapshots, and reports a failure.
+    Set ``pki_archive_passphrase``.
+  - backup - fails if a restore needs a key that the archive cannot have, of your own encryption configuration, a KMS or an external signer.
+    Keep these keys safe, and list the names from the message in ``pki_archive_external_keys``.
+  - backup - fails if ``etcd_snapshot_destination`` is empty, because the snapshot then stays on an etcd member. Remove the empty value.
+  - schedule_backup - installs no timer whose backups would fail for one of these reasons.
+minor_changes:
+  - backup - the key archive also has the cluster records, such as the versions and the bans. The first run after you have unpacked it takes them in.

@@ -1,0 +1,66 @@
+"""A backup is whole, or it fails. The passphrase is set as in the README, on simulated hosts."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+
+import pytest
+import yaml
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _vault
+from tests.bench.played.cluster import Cluster
+from tests.manual.reader import blocks
+
+pytestmark = pytest.mark.long
+
+RESTORE = "--extra-vars=restore_snapshot=latest restore_confirmed=kubernetes"
+
+
+@pytest.fixture(scope="module")
+def built(tmp_path_factory):
+    found = Cluster(tmp_path_factory.mktemp("played"), masters=1)
+    del found.variables["etcd_snapshot_destination"]
+    found.add_workers(1)
+    found.playbook("site").ok()
+    return found
+
+
+@pytest.fixture
+def cluster(built, tmp_path):
+    return built.copy(tmp_path / "played")
+
+
+def test_backup_without_a_passphrase_saves_the_snapshot_and_fails(cluster):
+    run = cluster.playbook("backup")
+    assert (run.code, "Set pki_archive_passphrase" in run.output) == (2, True), run.output
+    assert [path.suffix for path in (cluster.inventory / "snapshots").glob("2*")] == [".db"]
+
+
+def test_backup_whose_snapshot_stays_on_the_member_fails(cluster):
+    cluster.allow_backups()
+    cluster.variables["etcd_snapshot_destination"] = ""
+    run = cluster.playbook("backup")
+    assert (run.code, "Remove the empty etcd_snapshot_destination" in run.output) == (2, True), run.output
+
+
+def test_backup_of_the_readme_restores_on_a_fresh_machine_and_empty_hosts(cluster, tmp_path):
+    inventory, commands = (block.text.replace("~", str(tmp_path)) for block in blocks("readme-build"))
+    cluster.variables["pki_archive_passphrase"] = yaml.safe_load(inventory)["all"]["vars"]["pki_archive_passphrase"]
+    # The file does not exist yet.
+    cluster.playbook("site").ok()
+    subprocess.run(["sh", "-c", commands.splitlines()[-2]], check=True)
+    passphrase = (tmp_path / "cluster.passphrase").read_text().strip()
+    assert passphrase not in cluster.playbook("backup", "-vvv").ok().output
+
+    records = {path.name: path.read_text() for path in cluster.inventory.glob("*.txt")}
+    assert "cluster_versions.txt" in records
+    saved = shutil.move(cluster.inventory / "snapshots", tmp_path)
+    shutil.rmtree(cluster.inventory)
+    [archive] = shutil.copytree(saved, cluster.inventory / "snapshots").glob("*.pki.vault")
+    unpacked = _vault.decrypt(archive.read_bytes(), passphrase)
+    subprocess.run(["tar", "-xz", "-C", cluster.inventory], input=unpacked, check=True)
+    for name in ("m1", "w0001"):
+        cluster.host(name).empty()
+    assert "the run assumes" not in cluster.playbook("restore", RESTORE).ok().output
+    assert {name: (cluster.inventory / name).read_text() for name in records} == records
