@@ -5,7 +5,7 @@
 # Manual: docs/adopt.md#survey-the-cluster
 - name: Survey the kubeadm cluster
   # localhost, so that an inventory without hosts is an error too. It comes last, so that the variables of a host name the directory.
-  hosts: all:localhost
+  hosts: "{{ query('quorate.kubernetes.first_hosts', 'all', 'localhost') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tasks:

@@ -2,7 +2,7 @@
 # Runs the playbook heal for the rulebook heal_etcd of Event-Driven Ansible. It does so like the watcher, with the inventory of the event.
 # Manual: roles/heal/README.md#event-driven-ansible
 - name: Heal etcd
-  hosts: localhost
+  hosts: "{{ query('quorate.kubernetes.first_hosts', 'localhost') }}"
   connection: local
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -4,7 +4,7 @@
 # Usual variables: pin_versions, pin_architectures, pin_signatures
 # Manual: docs/downloads.md#checksums
 - name: Check the inventory
-  hosts: localhost:all
+  hosts: "{{ query('quorate.kubernetes.first_hosts', 'localhost', 'all') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

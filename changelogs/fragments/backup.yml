@@ -6,5 +6,6 @@ breaking_changes:
     Keep these keys safe, and list the names from the message in ``pki_archive_external_keys``.
   - backup - fails if ``etcd_snapshot_destination`` is empty, because the snapshot then stays on an etcd member. Remove the empty value.
   - schedule_backup - installs no timer whose backups would fail for one of these reasons.
+  - All playbooks - fail if the inventory has no hosts and ``--limit`` is given, as with a wrong path after ``-i``. They ended with 0. Correct the path.
 minor_changes:
   - backup - the key archive also has the cluster records, such as the versions and the bans. The first run after you have unpacked it takes them in.

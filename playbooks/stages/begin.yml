@@ -4,7 +4,7 @@
 - name: Check the inventory
   # localhost, so that an inventory without hosts is an error too. all, so that the check also runs with a limit.
   # Ansible loads filters and tests at their first use. In a task, that is a new process each time. These processes inherit what a play has loaded.
-  hosts: "{{ ['localhost', 'all'] | quorate.kubernetes.as_list | select('string') | list }}"
+  hosts: "{{ query('quorate.kubernetes.first_hosts', 'localhost', 'all') | quorate.kubernetes.as_list | select('string') | list }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

@@ -1,7 +1,7 @@
 ---
 # For playbooks that only install a timer on the control node. It contacts no host.
 - name: Check the inventory
-  hosts: localhost:all
+  hosts: "{{ query('quorate.kubernetes.first_hosts', 'localhost', 'all') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

@@ -1,7 +1,7 @@
 ---
 # For playbooks that work on files of the control node, with the variables of a master. It contacts no host, and needs no addresses.
 - name: Check the inventory
-  hosts: localhost:all
+  hosts: "{{ query('quorate.kubernetes.first_hosts', 'localhost', 'all') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true

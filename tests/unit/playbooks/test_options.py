@@ -103,6 +103,18 @@ def test_run_that_starts_at_a_later_task_is_refused(run):
     assert "Run the playbook from its beginning" in output
 
 
+@pytest.mark.parametrize("options", [("--limit", "masters"), ()], ids=["limit", "no limit"])
+@pytest.mark.parametrize(
+    "playbook",
+    [pytest.param(name, marks=() if name.endswith((".site", ".pin")) else pytest.mark.long) for name in PLAYBOOKS],
+)
+def test_inventory_without_hosts_is_no_success(playbook, options, run, tmp_path):
+    (tmp_path / "hosts.json").unlink()
+    code, output = run(playbook, *options)
+    assert code != 0, output
+    assert not options or "the inventory has no hosts" in output, output
+
+
 def test_limit_without_a_host_of_the_cluster_is_no_success(run):
     code, output = run("quorate.kubernetes.site", "--limit", "web")
     assert code == 2
