@@ -54,4 +54,13 @@ def _run_plugin(command: str, namespace: str, cni_directories: Sequence[str]) ->
         "CNI_PATH": search_path,
     }
     program = shutil.which("flannel", path=search_path) or "flannel"
-    _host.run([program], stdin=json.dumps(config).encode(), environment=variables)
+    result = _host.run([program], stdin=json.dumps(config).encode(), environment=variables, check=False)
+    if result.code:
+        raise _host.HostError(f"The CNI plugin flannel failed in {command}: {_explain_failure(result)}")
+
+
+def _explain_failure(result: _host.CommandResult) -> str:
+    """A plugin prints its error as JSON on standard output. Standard error has its log, or the trace of a crash."""
+    error = _model.parse_object(result.out)
+    cause = ": ".join(str(error[key]) for key in ("msg", "details") if error.get(key))
+    return (cause or result.err.strip() or f"exit code {result.code}")[-2000:]
