@@ -110,7 +110,9 @@ def _find_pod_cause(attempt: PodAttempt, *, version: int) -> Cause:
     if route in TUNNELS:
         subject = f"UDP port {attempt['port']} ({TUNNELS[route]} of {network})"
     if attempt["outcome"] == LOSES_LARGE:
-        return Cause(f"{subject} loses large packets {{}}.", (LOWER_POD_MTU,))
+        # The other backends, such as host-gw, have no key MTU.
+        remedy = LOWER_POD_MTU if route in TUNNELS else LOWER_HOST_MTU
+        return Cause(f"{subject} loses large packets {{}}.", (remedy,))
     if attempt["from_host"] != SILENT and attempt["outcome"] != attempt["from_host"]:
         if program := attempt["drop_policy"]:
             return Cause(

@@ -56,6 +56,8 @@ def test_ports_name_no_pair_that_works(pairs, hosts):
         (fail_pods("ab", route="direct", from_host="open"), "The traffic of the pod network is blocked", "source and"),
         (fail_pods("ab", route="ipip", port=0), "The traffic of the pod network is blocked", "flannel_backend"),
         (fail_pods("ab", outcome="loses_large"), "loses large packets from a to b.", "MTU in flannel_backend"),
+        (fail_pods("ab", route="direct", outcome="loses_large"), "loses large packets", "Set the MTU of the hosts"),
+        (fail_pods("ab", route="ipip", outcome="loses_large"), "loses large packets", "Set the MTU of the hosts"),
         (fail_pods("ab ac", from_host="open"), "are not forwarded on a.", "FORWARD"),
         (fail_pods("ab", from_host="open", drop_policy="iptables-legacy"), "DROP", "iptables-legacy --policy"),
         (
