@@ -18,6 +18,7 @@ import shutil
 import subprocess
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
+from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import redact_url
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
@@ -39,7 +40,7 @@ class Signer:
         identity: the subject of a certificate of Sigstore, with {version}. Without an issuer, the name of a file with
             OpenPGP keys.
         issuer: the OIDC provider that vouches for the identity.
-        files: the URL of each file that the tool needs, by its option in cosign. {url} and {directory} are those of the
+        files: the URL of each file that the tool needs, by what it holds. {url} and {directory} are those of the
             signed file.
             A registry has the signatures of its images itself.
     """
@@ -105,22 +106,22 @@ def verify_file(signer: Signer, artifact: Artifact, path: Path, *, read: Callabl
         keys: the directory of the OpenPGP keys.
     """
     files = {}
-    for option, template in signer.files.items():
+    for name, template in signer.files.items():
         url = template.format(url=artifact.url, directory=posixpath.dirname(artifact.url), version=artifact.version)
         content = read(url)
         if not content:
             raise ArtifactError(
                 f"Upstream signs {artifact.package}, but {redact_url(url)} is missing. Try again later. {SKIP_ADVICE}"
             )
-        files[option] = path.with_name(option)
-        files[option].write_bytes(content)
+        files[name] = content
     if signer.tool == GPGV:
-        reason = _run_gpgv(path, files["signature"], keys=keys / signer.identity)
+        signature = path.with_name("signature")
+        signature.write_bytes(files["signature"])
+        reason = _run_gpgv(path, signature, keys=keys / signer.identity)
     else:
-        options = [f"--{option}={file}" for option, file in files.items()]
-        if "bundle" in files:
-            options += _sanitize_bundle(files["bundle"], artifact)
-        reason = _run_cosign(["verify-blob", *options, str(path)], signer, version=artifact.version)
+        bundle = path.with_name("bundle")
+        bundle.write_text(json.dumps(_build_bundle(files, artifact)), encoding="utf-8")
+        reason = _run_cosign(["verify-blob", f"--bundle={bundle}", str(path)], signer, version=artifact.version)
     _raise_if_invalid(reason, redact_url(artifact.url), signer, version=artifact.version)
 
 
@@ -143,27 +144,29 @@ def _raise_if_invalid(reason: str, subject: str, signer: Signer, *, version: str
     )
 
 
-def _sanitize_bundle(path: Path, artifact: Artifact) -> list[str]:
-    """Reduce a Sigstore bundle to its known fields, and return the options that cosign needs for its format.
+def _build_bundle(files: Mapping[str, bytes], artifact: Artifact) -> dict[str, Any]:
+    """Return a Sigstore bundle with only the known fields. cosign tells its two formats apart.
 
+    cosign 3.1 deprecates the options for a separate signature and certificate, so these become a bundle too.
     The older format may have a key in place of a certificate, and cosign then ignores the identity.
     """
     try:
-        bundle = json.loads(path.read_bytes())
+        if "bundle" in files:
+            bundle = json.loads(files["bundle"])
+        else:
+            bundle = {"base64Signature": files["signature"].decode().strip(), "cert": files["certificate"].strip()}
         is_new_format = "mediaType" in bundle
         if not is_new_format:
             bundle["cert"] = _extract_certificate(bundle["cert"])
         fields = _NEW_BUNDLE_FIELDS if is_new_format else _OLD_BUNDLE_FIELDS
-        sanitized = {name: bundle[name] for name in fields if name in bundle}
-        path.write_text(json.dumps(sanitized), encoding="utf-8")
+        return {name: bundle[name] for name in fields if name in bundle}
     except (LookupError, TypeError, ValueError, _x509.X509Error) as error:
         raise ArtifactError(
             f"The signature of {redact_url(artifact.url)} is not a Sigstore bundle with a certificate. Do not use this file."
         ) from error
-    return ["--new-bundle-format"] if is_new_format else []
 
 
-def _extract_certificate(encoded: str) -> str:
+def _extract_certificate(encoded: str | bytes) -> str:
     """Encode only the first certificate again, because cosign skips a damaged one and takes a key that follows it."""
     if not _x509.HAS_LIBRARY:
         raise ArtifactError(_x509.MISSING_LIBRARY)
