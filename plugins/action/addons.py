@@ -166,6 +166,7 @@ class ActionModule(_base.Action):
             return _sequence.Decision(plan, built_in, applied)
 
         allowed = _plan.find_own_addons(recorded, origin=origin)
+        allowed -= _plan.find_possible_networks(wanted_records, recorded, topology["network"])
         allowed.update(variables.read_confirmed())
         withheld = _plan.plan_addons(wanted_records, recorded, applied=applied, allowed=allowed).withheld
         allowed |= self._confirm_removals(withheld, has_approved_plan=bool(topology["pipeline"]["approved"]))

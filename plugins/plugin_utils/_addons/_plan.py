@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _rows
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, Addon
 
 MAX_SHOWN_PARTS = 5
@@ -198,6 +199,13 @@ def find_own_addons(recorded: Mapping[str, AddonRecord], *, origin: str) -> set[
     What it lacks of them was removed from its inventory, and not added by a colleague.
     """
     return {name for name, record in recorded.items() if record.origin == origin}
+
+
+def find_possible_networks(wanted: Collection[str], recorded: Collection[str], network: Network) -> set[str]:
+    """Return the add-ons that have left the inventory and may be the CNI, because none of the others is."""
+    if not network["is_own"] or network["addons"]:
+        return set()
+    return {name for name in recorded if name not in wanted and name not in BUILT_IN}
 
 
 def is_blocking(removal: AddonRemoval) -> bool:

@@ -180,3 +180,11 @@ def test_object_in_two_places(name, other, conflicts):
         _wanted.Manifest(apiVersion="v1", kind="ConfigMap", metadata={"name": "a"}, data=value) for value in (1, other)
     )
     assert len([*_wanted.find_conflicts(_wanted.WantedAddons([], [], {name: [one]}, [two]))]) == conflicts
+
+
+@pytest.mark.parametrize(
+    ("is_own", "network_addons", "expected"), [(True, [], {"cilium"}), (True, ["shop"], set()), (False, [], set())]
+)
+def test_add_on_that_may_be_the_last_cni_needs_a_confirmation(is_own, network_addons, expected):
+    network = {"is_own": is_own, "addons": network_addons}
+    assert _plan.find_possible_networks(["shop"], ["cilium", "ingress", "shop"], network) == expected
