@@ -281,6 +281,9 @@ class ActionModule(_base.LocalAction):
         problems = (
             problems
             or state_problems
+            or _inventory_sources.check_snapshots(
+                state_directory, sources=task_vars.get("ansible_inventory_sources") or []
+            )
             or _state_directory.check_ambiguous_paths(parsed.settings)
             or _group_checks.check_single_cluster(parsed.inventory)
             or _check_copy(parsed, arguments, directory=state_directory)

@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+import glob
 import os
 import re
 from collections.abc import Iterable
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 
 
@@ -35,3 +37,24 @@ def is_read_as_inventory(directory: str, *, sources: Iterable[str]) -> bool:
             names = os.path.relpath(path, source).split(os.sep)
             return not any(_is_ignored(name) for name in names if name != os.curdir)
     return False
+
+
+def check_snapshots(cluster_directory: str, *, sources: Iterable[str]) -> list[Problem]:
+    """Refuse a command that has made Ansible read snapshots as inventory.
+
+    No task runs early enough to prevent that. But such a command then fails from the first honest snapshot on, so it
+    is in no script or habit when a host sends a forged one.
+    """
+    directory = os.path.join(cluster_directory, "snapshots")
+    if not cluster_directory or not is_read_as_inventory(directory, sources=sources):
+        return []
+    if all(map(_is_ignored, glob.glob("*.db", root_dir=directory))):
+        return []
+    return [
+        Problem(
+            place="-i",
+            what=f"Ansible reads the snapshots in {directory} as inventory, so an etcd node could run commands here",
+            remedy="Name the inventory by its file, as in -i inventory/hosts.yml. "
+            "Or set ignore_patterns in ansible.cfg, see docs/get-started.md#make-runs-faster-and-quieter",
+        )
+    ]

@@ -32,3 +32,23 @@ def test_directories_that_ansible_reads_as_inventory(
         (tmp_path / source).mkdir(parents=True)
     placed = [f"{tmp_path}{source}" if source.startswith("/") else source for source in sources]
     assert _inventory_sources.is_read_as_inventory(f"{tmp_path}{folder}", sources=placed) == is_read
+
+
+@pytest.mark.parametrize(
+    ("file", "source", "patterns", "is_refused"),
+    [
+        ("snapshots/20260101T000000Z.db", ".", [], True),
+        ("snapshots/20260101T000000Z.db", "hosts.yml", [], False),
+        ("snapshots/20260101T000000Z.db", ".", ["^snapshots$"], False),
+        ("snapshots/20260101T000000Z.db", ".", [r"\.db$"], False),
+        (".snapshots/20260101T000000Z.db", ".", [], False),
+        ("snapshots/.gitignore", ".", [], False),
+    ],
+)
+def test_command_that_reads_snapshots_as_inventory_is_refused(
+    tmp_path, monkeypatch, file, source, patterns, is_refused
+):
+    monkeypatch.setattr("ansible.constants.INVENTORY_IGNORE_PATTERNS", patterns)
+    (tmp_path / file).parent.mkdir()
+    (tmp_path / file).touch()
+    assert len(_inventory_sources.check_snapshots(str(tmp_path), sources=[str(tmp_path / source)])) == is_refused
