@@ -18,7 +18,6 @@ ADDRESSES = {"production": "192.168.77.11", "staging": "192.168.77.12"}
 PRODUCTION = Reader(WORK / "production", {}, {})
 IN_THE_LAB = {
     "replace this with the passphrase of production": TEST_SECRET,
-    "192.0.2.40:5432": f"{ADDRESSES['production']}:5433",
     "monitoring": "shop",
     "node-exporter": "monitor",
 }

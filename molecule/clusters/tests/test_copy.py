@@ -182,6 +182,7 @@ def test_copy_with_the_addresses_of_production_is_refused():
 
 def test_preview_says_what_the_copy_gets():
     STAGING.set(addons_load_balancer_addresses=[f"{ADDRESS_OF_COPY}/32"])
+    STAGING.set(cluster_isolation_allows=[f"{DATABASE}:{NAMED_PORT}"])
     preview = STAGING.follow("copy-preview", fails=True).flat_output
     volume = f"persistentvolumes/{read_volume(connect(PRODUCTION))}"
     for words in (volume, "daemonsets/shop/monitor (hostNetwork)", "is ISOLATED", "restore_confirmed=staging"):
