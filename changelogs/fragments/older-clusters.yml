@@ -1,6 +1,13 @@
 ---
 breaking_changes:
   - >-
+    Snapshots - a member deletes its oldest snapshots, or saves none, if they would take its disk below the eviction thresholds of kubelet
+    or leave etcd too little room.
+    If ``status`` warns of that, or ``backup`` fails, free disk space or set ``etcd_snapshot_directory`` to another disk.
+  - >-
+    Binaries - a run that installs a file deletes all but one of the former versions in ``/opt/quorate``, unless a process or a unit uses them.
+    If your own scripts name such a version, let them use the links in ``/usr/local/bin``.
+  - >-
     Snapshots - the members of every cluster save a daily snapshot from the next ``site`` on, also in clusters that were built without this default.
     To turn that off, set ``etcd_snapshot_schedule`` to ``none``.
   - >-
@@ -10,5 +17,6 @@ breaking_changes:
     API servers - in every cluster with stacked etcd, they prefer the member on their own host after the next ``site``. That needs the TCP ports 7379 and 7382
     on the loopback address of masters. To keep using all members in turn, set ``cluster_etcd_preference`` to ``none``.
   - >-
-    Events - every cluster with more than 200 nodes gets a separate etcd for Events with the next ``site``. First open the TCP ports 2382 and 2383, like 2379 and 2380.
+    Events - every cluster with more than 200 nodes gets a separate etcd for Events with the next ``site``.
+    First open the TCP ports 2382 and 2383, like 2379 and 2380.
     To keep one etcd, set ``cluster_events_store`` to ``shared``.

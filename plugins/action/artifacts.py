@@ -81,7 +81,11 @@ class ActionModule(_host_action.HostAction):
         files = _plan.find_missing_files(pinned, observed)
         new_links = _plan.find_missing_links(links, observed, settings["destination"])
         result["plan"] = _plan.describe_changes(files, new_links, observed)
-        problems += _find_space_problems(settings["destination"], observation.get("space") or {}, files)
+        old_versions = _plan.list_old_versions(observed, [entry.artifact.path for entry in pinned]) if files else []
+        result["plan"] += [f"- {directory}, unless it is in use" for directory in old_versions]
+        # Only the host knows how much space the old versions free.
+        if not old_versions:
+            problems += _find_space_problems(settings["destination"], observation.get("space") or {}, files)
         if problems:
             raise ArtifactError("\n".join(problems))
         if settings["state"] == "fetched" and settings["delivery"] == "push" and not check:

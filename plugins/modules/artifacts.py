@@ -11,7 +11,8 @@ short_description: Internal. Install binaries and image archives with pinned che
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Installs files from official releases, a mirror or a local directory. Each version has its own directory on the host. Older versions stay.
+  - Installs files from official releases, a mirror or a local directory. Each version has its own directory on the host.
+  - Before it installs a file, it deletes old versions. Of each package it keeps the highest other version, and those that a process or a unit uses.
   - A file is downloaded only if its checksum is known from O(digests) or O(lock_file), or if O(accept_unpinned) names its package. A
     file with another checksum stops the play.
   - For the official files of the default versions of flannel, the first run takes the checksums from the API of GitHub.

@@ -49,7 +49,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_UNIT
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _units
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -94,7 +94,7 @@ class ReadinessPoller:
 
 
 def _should_run(state: _units.UnitState) -> bool:
-    """Whether a unit should run now. A static one that is inactive waits for its timer, such as etcd-snapshot."""
+    """Whether a unit should run now. A static one that is inactive waits for its timer, such as host-metrics."""
     return state.enabled and not (state.static and state.active == "inactive")
 
 
@@ -115,7 +115,8 @@ def main() -> None:
     wait = 0.0 if module.check_mode else module.params["wait"]
     names = module.params["names"]
     records = _observe.read_records()
-    # A backup storage that is down must not stop a run.
+    # A snapshot that found no room, or a backup storage that is down, must not stop a run.
+    records.pop(SNAPSHOT_UNIT, None)
     records.pop(UPLOAD_UNIT, None)
     if names is not None:
         records = {name: record for name, record in records.items() if name in names}

@@ -178,6 +178,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
     _member_plan,
     _model,
     _quorum,
+    _snapshot_plan,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
@@ -299,7 +300,19 @@ class EtcdMember:
         cluster = _member_plan.assume_healthy(self.cluster, self._assumed_healthy)
         host = self._observe_host()
         planner = _member_plan.plan_rejoin if params["rejoin"] else _member_plan.plan_join
-        return planner(cluster, host, wanted=params["members"], replaces=params["replaces"], spares=params["spares"])
+        steps = planner(cluster, host, wanted=params["members"], replaces=params["replaces"], spares=params["spares"])
+        if any(step.verb == _member_plan.ADD for step in steps):
+            self._check_space(cluster)
+        return steps
+
+    def _check_space(self, cluster: _model.EtcdCluster) -> None:
+        """Refuse a join whose data would not fit beside the former data, which is never deleted."""
+        directory = self._params["data_directory"]
+        statuses = [cluster.get_health(member).status for member in cluster.members]
+        size = max((status.size for status in statuses if status), default=0)
+        problem = _snapshot_plan.find_data_space_problem(directory, size=size, free=_files.get_free_bytes(directory))
+        if problem:
+            raise _member_plan.MemberChangeRefused(problem)
 
     def _observe_host(self) -> _member_plan.MemberHost:
         """Observe the unit and the data of etcd on this host."""

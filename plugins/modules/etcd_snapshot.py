@@ -30,7 +30,8 @@ attributes:
 options:
   data_directory:
     description:
-      - etcd data directory on this host. With O(state=restored), the default is C(/var/lib/etcd).
+      - etcd data directory on this host. With O(state=restored) and O(state=present), the default is C(/var/lib/etcd).
+      - With O(state=present), a snapshot on the same disk leaves room for etcd. It never takes a disk below the eviction thresholds of kubelet.
       - With O(state=verified), the module also checks that this directory has room for a restore. So you know it before you stop anything.
     type: path
   destination:
@@ -60,6 +61,7 @@ options:
   keep:
     description:
       - With O(state=present), how many snapshots to keep in the directory of O(path). Older ones are deleted after the new one was verified.
+      - If the disk is short of space, the oldest are deleted first, but never the newest intact one.
       - Only files that are named after a time in UTC are deleted, such as C(20261121T120000Z.db). V(0) keeps all.
     type: int
     default: 0
@@ -173,7 +175,7 @@ import os
 import shutil
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _log, _model, _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
@@ -276,24 +278,37 @@ class EtcdSnapshot:
 
         directory = os.path.dirname(self.path)
         status = cluster.get_health(source).status
-        _prepare_directory(directory, database_size=status.size if status else 0)
+        self._make_room(directory, size=status.size if status else 0)
 
         temporary_path = f"{self.path}.new"
-        _files.remove_file(temporary_path)
-        client.run_etcdctl(
-            ["snapshot", "save", temporary_path], endpoints=source.clients[:1], timeout=self._params["timeout"]
-        )
-        _files.set_attributes(temporary_path, mode="0600", owner="root", group="root")
-        self.facts = self.verify(temporary_path)
-        _files.rename_file(temporary_path, self.path)
+        try:
+            client.run_etcdctl(
+                ["snapshot", "save", temporary_path], endpoints=source.clients[:1], timeout=self._params["timeout"]
+            )
+            _files.set_attributes(temporary_path, mode="0600", owner="root", group="root")
+            self.facts = self.verify(temporary_path)
+            _files.rename_file(temporary_path, self.path)
+        finally:
+            _files.remove_file(temporary_path)
+            _files.remove_file(f"{temporary_path}.part")
         _files.sync_directory(directory)
         self._remove_expired(directory)
 
+    def _make_room(self, directory: str, *, size: int) -> None:
+        if not os.path.isdir(directory):
+            _files.make_directory(directory, mode="0700")
+        # What killed runs have left. No later run has the same name.
+        for pattern in ("*Z.db.new", "*Z.db.new.part"):
+            _files.remove_old_files(directory, pattern, seconds=self._params["timeout"])
+        self.removed = _disk_space.make_room_for_snapshot(
+            directory, size=size, data_directory=self.data_directory, may_delete=self._params["keep"] > 0
+        )
+
     def _remove_expired(self, directory: str) -> None:
         new_name = os.path.basename(self.path)
-        self.removed = _snapshot_plan.list_expired(os.listdir(directory), self._params["keep"], new=new_name)
-        for name in self.removed:
+        for name in _snapshot_plan.list_expired(os.listdir(directory), self._params["keep"], new=new_name):
             _files.remove_file(os.path.join(directory, name))
+            self.removed.append(name)
 
     def copy_for_login(self, target: str) -> None:
         """Copy the snapshot for the user that Ansible logs in as. That user owns the directory of the copy."""
@@ -414,13 +429,12 @@ class EtcdSnapshot:
 
     def check_restore_space(self) -> None:
         """Raise an error if the data directory has no room for the restored data beside the old data."""
-        needed = 2 * os.path.getsize(self.path) + _snapshot_plan.SPARE_BYTES
         free = _files.get_free_bytes(self.data_directory)
-        if free < needed:
-            raise _snapshot_plan.SnapshotError(
-                f"{self.data_directory} has {free >> 20} MiB left, and restoring needs {needed >> 20} MiB. "
-                "Make room first."
-            )
+        problem = _snapshot_plan.find_data_space_problem(
+            self.data_directory, size=os.path.getsize(self.path), free=free
+        )
+        if problem:
+            raise _snapshot_plan.SnapshotError(problem)
 
     def _set_owner(self, root: str) -> None:
         owner = self._params["owner"]
@@ -429,18 +443,6 @@ class EtcdSnapshot:
             _files.set_attributes(directory, mode="0700", owner=owner, group=group)
             for name in names:
                 _files.set_attributes(os.path.join(directory, name), mode="0600", owner=owner, group=group)
-
-
-def _prepare_directory(directory: str, *, database_size: int) -> None:
-    """Create the directory for a snapshot. Raise an error if it has too little space."""
-    if not os.path.isdir(directory):
-        _files.make_directory(directory, mode="0700")
-    free = _files.get_free_bytes(directory)
-    if free < database_size + _snapshot_plan.SPARE_BYTES:
-        raise _snapshot_plan.SnapshotError(
-            f"{directory} has {free >> 20} MiB left, but the database has {database_size >> 20} MiB. "
-            "Make room, or save elsewhere."
-        )
 
 
 def _read_digests(path: str, size: int) -> _snapshot_plan.SnapshotDigests:
@@ -482,6 +484,7 @@ def main() -> None:
     )
     snapshot = EtcdSnapshot(module.params)
     with module.failing_on(
+        _disk_space.SpaceError,
         _model.EtcdError,
         _snapshot_plan.SnapshotError,
         _host.HostError,

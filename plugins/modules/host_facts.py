@@ -340,6 +340,10 @@ def _add_optional_sections(
         observation["overrides"] = overrides
     if "kubelet" in records:
         _add_node_sections(observation, params, components=records)
+    if params["probe_shortages"]:
+        names = ("etcd_directory", "etcd_log_directory", "etcd_events_directory", "etcd_snapshot_directory")
+        if copies := _shortages.find_data_copies([params[name] for name in names if params[name]], components=records):
+            observation["data_copies"] = copies
     if damage := _runtime_damage.observe(installed.components):
         observation["runtime_damage"] = damage
     if params["network"]:

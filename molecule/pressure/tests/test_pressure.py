@@ -1,5 +1,6 @@
 """A small master outlasts greedy pods, a full disk and a wrong clock."""
 
+import json
 import time
 
 from tests.cluster.hosts import run_command, service_properties
@@ -82,6 +83,22 @@ def test_greedy_pods_restart_no_unit(api, hosts, report):
     assert read_main_pids(host) == processes
     for name in GREEDY_PODS:
         delete_script_pod(api, name)
+
+
+def test_snapshots_without_room_are_a_warning_and_former_data_is_named(hosts, inventory):
+    master, directory = hosts["m1"], "/var/lib/quorate/snapshots"
+    run_command(master, "systemctl start etcd-snapshot && mkdir /var/lib/etcd/member.backup-1")
+    run_command(master, f"mount --types tmpfs --options size=200m tmpfs {directory}")
+    try:
+        assert master.run("systemctl start etcd-snapshot").failed
+        run_playbook("status", inventory=inventory)
+    finally:
+        run_command(master, f"umount {directory} && rmdir /var/lib/etcd/member.backup-1")
+    report = json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))
+    assert "no room for a snapshot" in run_command(master, "journalctl --unit=etcd-snapshot")
+    assert [one["state"] for one in report["findings"] if "etcd-snapshot" in one["what"]] == ["warning"]
+    assert [note for note in report["notes"] if "/var/lib/etcd/member.backup-1" in note["what"]]
+    run_command(master, "systemctl start etcd-snapshot")
 
 
 def test_units_return_after_a_full_disk_and_a_wrong_clock(api, hosts):

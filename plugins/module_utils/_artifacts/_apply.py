@@ -13,11 +13,13 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import (
     _compression,
     _download,
     _image,
     _observe,
+    _old_versions,
     _plan,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform
@@ -56,6 +58,9 @@ class ArtifactInstaller:
         observed = self.observe()
         files = [file for path, file in self._files.items() if observed.get(path) != file["sha256"]]
         links = _plan.find_missing_links(self._links, observed, self._destination)
+        if files:
+            _old_versions.delete_unused(self._files)
+            self._check_space(files)
         self._install(files)
         for link in links:
             _files.make_parent_directory(link.path)
@@ -70,13 +75,17 @@ class ArtifactInstaller:
         observed = self.observe()
         return [link.path for link in self._links if _plan.is_foreign(observed.get(link.path), self._destination)]
 
-    def _install(self, files: list[dict[str, Any]]) -> None:
-        needed = sum(file["size"] for file in files)
-        free = _files.get_free_bytes(self._destination)
-        space_problem = _plan.describe_space_shortage(path=self._destination, free=free, needed=needed)
-        if files and space_problem:
-            raise _host.HostError(space_problem)
+    def _check_space(self, files: list[dict[str, Any]]) -> None:
+        problem = _plan.describe_space_shortage(
+            path=self._destination,
+            free=_files.get_free_bytes(self._destination),
+            needed=sum(file["size"] for file in files),
+            eviction_threshold=_disk_space.compute_eviction_threshold(_files.find_existing_ancestor(self._destination)),
+        )
+        if problem:
+            raise _host.HostError(problem)
 
+    def _install(self, files: list[dict[str, Any]]) -> None:
         directories = _observe.list_parent_directories(file["path"] for file in files)
         for directory in directories:
             _files.make_directory(directory)

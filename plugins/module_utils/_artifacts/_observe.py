@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import os.path
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 
@@ -41,6 +41,11 @@ def read_record() -> dict[str, str]:
 
 def add_to_record(entries: Mapping[str, str]) -> None:
     _update_mapping(RECORD, entries)
+
+
+def remove_from_record(paths: Collection[str]) -> None:
+    for file in (CONTENTS, RECORD):
+        _files.write_json(file, {path: value for path, value in _read_mapping(file).items() if path not in paths})
 
 
 def record_installed_digests(digests: Mapping[str, str]) -> None:

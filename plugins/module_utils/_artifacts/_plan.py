@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import posixpath
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
@@ -320,6 +320,21 @@ def _parse_version_numbers(version: str) -> list[int]:
     return [int(number) for number in re.findall(r"\d+", version)]
 
 
+def list_old_versions(installed: Iterable[str], wanted: Collection[str]) -> list[str]:
+    """Return the directories of the versions that a host can do without, from the paths of files.
+
+    Of each wanted package it keeps the wanted versions, and the highest other one for a rollback.
+    """
+    wanted_directories = {posixpath.dirname(path) for path in wanted}
+    other_directories = {posixpath.dirname(path) for path in installed} - wanted_directories
+    old = []
+    for package in sorted({posixpath.dirname(directory) for directory in wanted_directories}):
+        versions = sorted(directory for directory in other_directories if posixpath.dirname(directory) == package)
+        versions.sort(key=_parse_version_numbers)
+        old += versions[:-1]
+    return old
+
+
 def list_links(artifacts: Iterable[Artifact], command_directory: str) -> tuple[Symlink, ...]:
     """Return the symbolic links for commands and CNI plugins. An empty directory turns all links off."""
     if not command_directory:
@@ -364,8 +379,17 @@ def describe_changes(
     return lines
 
 
-def describe_space_shortage(*, path: str, free: int, needed: int) -> str | None:
-    """Return an error message if a file system has too little free space; None if it has enough."""
+def describe_space_shortage(*, path: str, free: int, needed: int, eviction_threshold: int = 0) -> str | None:
+    """Return an error message if a file system has too little free space; None if it has enough.
+
+    A node that is below the eviction threshold already has no pods to lose, and may need the files for its repair.
+    """
+    if free >= eviction_threshold > free - needed >= 0:
+        return (
+            f"The file system of {path} has {free / 1e6:.0f} MB free, and {needed / 1e6:.0f} MB are needed. "
+            f"kubelet would then evict pods, because its threshold is {eviction_threshold / 1e6:.0f} MB. "
+            "Make room, or mount a larger disk. Nothing was installed."
+        )
     # Leave some space for logs.
     if free >= needed + 64_000_000:
         return None

@@ -12,18 +12,19 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
 
-# A snapshot is named after the UTC time at which it was saved.
-SNAPSHOT_NAME = re.compile(rf"{_timestamp.PATTERN}\.db")
+SNAPSHOT_NAME = _disk_space.SNAPSHOT_NAME
+
+SNAPSHOT_UNIT = "etcd-snapshot"
 
 # The unit that uploads snapshots to the backup storage, and the kind of the members that have it.
 UPLOAD_UNIT = "etcd-upload"
 UPLOAD_KIND = "etcd_upload"
 
 # A snapshot is a database, which consists of whole pages, and its SHA-256 digest, which etcdctl appends.
-DIGEST_BYTES = 32
+DIGEST_BYTES = _disk_space.DIGEST_BYTES
 PAGE_BYTES = 512
 
 # Revisions to skip in a restore, so that every new revision is higher than any that a client has seen.
@@ -33,7 +34,7 @@ BUMP_REVISION = 1_000_000_000
 MAX_REVISIONS_PER_SECOND = 100_000
 
 # Free space that a restore needs besides the size of the snapshot, also for the first writes after it.
-SPARE_BYTES = 256 << 20
+SPARE_BYTES = _disk_space.SPARE_BYTES
 
 # A restore writes to this directory in the data directory, and puts its record beside the database.
 STAGING_DIRECTORY = ".restoring"
@@ -121,6 +122,20 @@ def list_expired(names: Iterable[str], keep: int, *, new: str = "") -> list[str]
     snapshots = [name for name in names if SNAPSHOT_NAME.fullmatch(name)]
     snapshots.sort(key=lambda name: (name == new, name))
     return snapshots[:-keep]
+
+
+def find_data_space_problem(directory: str, *, size: int, free: int) -> str:
+    """Explain why a data directory has no room for a new database of this size. Return an empty string if it has.
+
+    The former data stays beside it, and etcd needs room for a second copy to receive or to defragment the database.
+    """
+    needed = 2 * size + SPARE_BYTES
+    if free >= needed:
+        return ""
+    return (
+        f"{directory} has {free >> 20} MiB left, and the new data needs {needed >> 20} MiB beside the former data. "
+        "Make room first, for example by moving the copies member.backup-* to another disk."
+    )
 
 
 def has_digest(size: int) -> bool:

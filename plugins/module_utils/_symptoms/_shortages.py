@@ -9,6 +9,7 @@ kubelet watches only the file systems of its own directory and of the images, an
 from __future__ import annotations
 
 import errno
+import glob
 import os
 from collections.abc import Collection
 
@@ -38,6 +39,15 @@ def find_unwritable_directories(components: Collection[str]) -> dict[str, str]:
     ]
     errors = {directory: find_write_error(directory) for directory in directories}
     return {directory: error for directory, error in errors.items() if error}
+
+
+def find_data_copies(directories: Collection[str], *, components: Collection[str]) -> list[str]:
+    """Return the backup copies in and beside these directories, and those of the container runtime."""
+    copies: set[str] = set()
+    for directory in (*directories, *_runtime_data.find(components)):
+        escaped = glob.escape(directory.rstrip("/"))
+        copies.update(glob.glob(f"{escaped}/*.backup-*"), glob.glob(f"{escaped}.backup-*"))
+    return sorted(copies)
 
 
 def find_write_error(directory: str) -> str:

@@ -16,9 +16,11 @@ import hashlib
 import json
 import os
 import shutil
+import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from pathlib import Path
 from typing import IO, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _plan
@@ -28,6 +30,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
 BLOCK_SIZE = 1 << 20
+
+KEPT_VERSIONS = 3
+KEPT_SECONDS = 30 * 24 * 3600
+"""Younger files stay in any case, because a run for another cluster may be using them."""
+
+DOWNLOAD_DIRECTORIES = ("official", "unlisted", "mirror-*", "images/*")
 
 
 class _LocalDigestCache(_files.DigestCache):
@@ -92,10 +100,21 @@ class ArtifactCache:
     def is_complete(self, digest: str) -> bool:
         return os.path.exists(self.path("complete", digest))
 
+    def delete_old_versions(self, artifact: _plan.Artifact) -> None:
+        """Make room for the download of an artifact. Of the other versions of its package, the last downloads stay."""
+        with self.locked(f"prune {artifact.package}"):
+            patterns = [f"{source}/{artifact.package}/*" for source in DOWNLOAD_DIRECTORIES]
+            directories = [path for pattern in patterns for path in Path(self.root).glob(pattern)]
+            others = sorted((path for path in directories if path.name != artifact.version), key=os.path.getmtime)
+            for directory in others[:-KEPT_VERSIONS]:
+                if os.path.getmtime(directory) < time.time() - KEPT_SECONDS:
+                    shutil.rmtree(directory, ignore_errors=True)
+
     def pack(self, sources: Mapping[str, str]) -> None:
         """Compress files, given as path by digest. Each file is compressed only once for all hosts."""
         with ThreadPoolExecutor(os.cpu_count() or 1) as executor:
             list(executor.map(lambda digest: self._pack(digest, sources[digest]), sources))
+        _files.remove_old_files(self.path("packed"), "*.zlib", seconds=KEPT_SECONDS)
 
     def _get_packed_path(self, digest: str) -> str:
         return self.path("packed", f"{digest}.zlib")
@@ -104,6 +123,7 @@ class ArtifactCache:
         target = self._get_packed_path(digest)
         with self.locked(target):
             if os.path.exists(target):
+                os.utime(target)
                 return
             with open_atomically(target) as file, open(source, "rb") as content:
                 hasher = hashlib.sha256()

@@ -70,6 +70,7 @@ def fetch_archive(
     with cache.locked(path):
         if not _is_cached(cache, path, pinned_digest=pinned_digest):
             progress(f"download {pulled} for {artifact.architecture}")
+            cache.delete_old_versions(artifact)
             _download_archive(pulled, path, tagged=tagged, architecture=artifact.architecture)
         digest = cache.hash_file(path)
         cache.record_complete(digest)

@@ -380,6 +380,7 @@ class ArtifactResolver:
     def _download(self, origin: DownloadOrigin, artifacts: Sequence[Artifact], *, pin: Pin | None = None) -> None:
         """Download one URL into the cache: a single artifact, or an archive or image that contains several."""
         first = artifacts[0]
+        self.cache.delete_old_versions(first)
         path = self._get_cache_path(first)
         pin = pin or self._pins.get_download_pin(first, origin) or self._fetch_published_pin(origin)
         if not origin.member:

@@ -36,6 +36,8 @@ Verb = Literal["read", "look", "take", "renew", "release"]
 C(look) only says whether the claim would be granted.
 """
 
+KEPT_HISTORY_RECORDS = 5000
+
 # The lines of a claim: the uptime at its last renewal, its holder, and a digest of each of its workers or "*".
 _SCRIPT = """
 save() {
@@ -53,6 +55,7 @@ claim() {
     exec 9<"${claims%/*}" && flock -w 10 9 || exit 1
     save "$record" "$history/$run.json"
     if [ "$verb" = release ]; then
+        ls -r "$history" 2>/dev/null | tail -n "+$((kept + 1))" | while read -r name; do rm -f "$history/$name"; done
         rm -f "$claims/$run"
         rmdir "$claims" 2>/dev/null
         echo claim released
@@ -143,6 +146,7 @@ def build_script(
         "verb": verb,
         "claims": DIRECTORY,
         "history": _history_files.DIRECTORY,
+        "kept": str(KEPT_HISTORY_RECORDS),
         "records": RECORDS,
         "document": document,
         "compares": "yes" if document and former is not None else "",

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_UNIT
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import (
     ClusterFacts,
@@ -90,6 +90,16 @@ def find_last_snapshot_time(facts: ClusterFacts) -> float:
         times.append(find_newest_snapshot_time([storage.get("snapshot"), *storage.get("uploads", {}).values()]))
     times.extend(host.snapshot for host in facts.hosts.values())
     return max(times)
+
+
+def check_snapshot_timers(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    failed = tuple(sorted(name for name, host in facts.hosts.items() if host.units.get(SNAPSHOT_UNIT) == "failed"))
+    if failed:
+        what = (
+            f"{SNAPSHOT_UNIT} has failed on {show_hosts(failed)}. "
+            "It saves no snapshot if the disk has too little room, or if the member is not healthy"
+        )
+        yield StatusFinding(WARNING, BACKUPS, what, format_ssh(facts, failed, f"journalctl -u {SNAPSHOT_UNIT}"), failed)
 
 
 def check_uploads(facts: ClusterFacts) -> Iterator[StatusFinding]:

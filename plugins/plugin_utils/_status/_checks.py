@@ -306,6 +306,12 @@ CHECKS = (
     ),
     Check("backups", "Is there a recent backup, with the keys?", _backups.check_backups, "Run `backup`."),
     Check(
+        "member_snapshots",
+        "Has the snapshot timer of each member succeeded?",
+        _backups.check_snapshot_timers,
+        "Free disk space, and run `systemctl start etcd-snapshot` on the member.",
+    ),
+    Check(
         "uploads",
         "Do the members upload their snapshots, if they should?",
         _backups.check_uploads,

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_UNIT
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
@@ -22,7 +22,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._contro
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts, HostState
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     API,
-    BACKUPS,
     BROKEN,
     CERTIFICATES,
     ETCD,
@@ -44,7 +43,6 @@ COMPONENT_CATEGORIES = {
     "api-load-balancer": LOAD_BALANCERS,
     "etcd": ETCD,
     "etcd-events": ETCD,
-    "etcd-snapshot": BACKUPS,
     **dict.fromkeys((*_component_table.list_pod_network_components(), _component_table.POLICY_ENGINE), NETWORK),
     "api-virtual-address": API,
     "etcd-load-balancer": API,
@@ -166,8 +164,8 @@ def _list_stopped_units(host: HostState) -> Iterator[tuple[str, str]]:
     for component, state in host.units.items():
         if state in RUNNING or component in host.etcd_damage:
             continue
-        # The cluster works without it. The check of the backups reports it.
-        if component == UPLOAD_UNIT:
+        # The cluster works without them. The checks of the backups report them.
+        if component in (SNAPSHOT_UNIT, UPLOAD_UNIT):
             continue
         if host.runtime_damage and component in _runtime_rebuild.AFFECTED_COMPONENTS:
             continue
@@ -211,6 +209,13 @@ def check_drift(facts: ClusterFacts) -> Iterator[StatusFinding]:
         if len(differences) > 1:
             what += f", and {format_count(len(differences) - 1, 'more difference')}"
         yield StatusFinding(WARNING, HOSTS, what, format_playbook(facts, "site", "--check", "--diff"), names)
+
+
+def build_notes(facts: ClusterFacts) -> Iterator[dict[str, str]]:
+    """Name the copies of former data. They take disk space until the user deletes them."""
+    for paths, names in group_hosts_by(facts, lambda host: [host.data_copies] if host.data_copies else []).items():
+        what = f"former data takes disk space on {show_hosts(names)} until you delete it: {', '.join(paths)}"
+        yield {"category": HOSTS, "what": what}
 
 
 def check_fitness(facts: ClusterFacts) -> Iterator[StatusFinding]:

@@ -97,6 +97,7 @@ class HostState:
         outdated_pods: why running pods have to be replaced, each reason with its pods.
         runtime_damage: what shows that the data of its container runtime is damaged, by component.
         unwritable_directories: the error of each directory in which a new pod would get no files.
+        data_copies: the directories with former data that runs have kept.
         has_full_conntrack_table: whether its kernel can track no further connection.
         has_other_installation: whether it runs a kubelet or a containerd of another tool, as before an adoption.
         dns: how its pods resolve names; None if that was not tried.
@@ -139,6 +140,7 @@ class HostState:
     outdated_pods: Mapping[str, list[str]] = dataclasses.field(default_factory=dict)
     runtime_damage: Mapping[str, str] = dataclasses.field(default_factory=dict)
     unwritable_directories: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    data_copies: tuple[str, ...] = ()
     has_full_conntrack_table: bool = False
     has_other_installation: bool = False
     dns: _host_observation.Dns | None = None

@@ -142,6 +142,7 @@ def parse_host(
         outdated_pods=_outdated_pods.read_reasons(observation),
         runtime_damage={sanitize_name(name): sanitize_text(line) for name, line in runtime_damage.items()},
         unwritable_directories={sanitize_text(path): sanitize_text(error) for path, error in unwritable.items()},
+        data_copies=_sanitize_texts(observation.get("data_copies", [])),
         has_full_conntrack_table=bool(observation.get("has_full_conntrack_table")),
         has_other_installation=any(name in KUBEADM_SERVICES for name in observation.get("unmanaged_services", ())),
         dns=observation.get("dns"),

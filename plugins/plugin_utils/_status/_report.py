@@ -14,6 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _certificates,
     _findings,
     _hardening,
+    _hosts,
     _reservation_notes,
     _symptoms,
     _terms,
@@ -77,6 +78,7 @@ def _build_notes(facts: ClusterFacts) -> list[dict[str, str]]:
     notes.extend(_hardening.build_sandbox_notes(is_strict=facts.topology["sandbox"]["is_strict"]))
     reserves_by_default = facts.topology["scale"]["node_protection"]
     notes.extend(_reservation_notes.build_notes(facts.machines, reserves_by_default=reserves_by_default))
+    notes.extend(_hosts.build_notes(facts))
     notes.extend(_backups.build_notes(facts))
     notes.extend(_volume_backups.build_notes(facts))
     return notes

@@ -8,47 +8,29 @@ usage: save_snapshot.py FOLDER KEEP BINARIES DATA
 
 from __future__ import annotations
 
-import hashlib
+import contextlib
 import os
-import re
 import subprocess
 import sys
 import time
 
+import _disk_space  # type: ignore[import-not-found]  # the role installs it beside this script
+
 ENDPOINT = "https://127.0.0.1:2379"
 PKI = "/etc/etcd/pki"
-DIGEST_BYTES = 32
-PAGE_BYTES = 512
-# Space that has to stay free after saving, so that a snapshot never fills the disk of etcd.
-SPARE_BYTES = 256 << 20
-NAME = re.compile(r"\d{8}T\d{6}Z\.db")
+# Not the temporary name that the playbooks use, because one may save a snapshot at the same time.
+TEMPORARY_NAME = ".timer.new"
 SECONDS = 600
 
 
 class SnapshotFailure(Exception):
-    """No valid snapshot was saved. Earlier snapshots are unchanged."""
+    """No valid snapshot was saved."""
 
 
-def verify(path: str) -> None:
-    """Compare the SHA-256 that etcdctl appended with the content."""
-    length = os.path.getsize(path) - DIGEST_BYTES
-    if length <= 0 or length % PAGE_BYTES:
-        raise SnapshotFailure(f"{path} has no digest at its end.")
-    digest = hashlib.sha256()
-    with open(path, "rb") as file:
-        while length:
-            block = file.read(min(length, 1 << 20))
-            if not block:
-                raise SnapshotFailure(f"{path} was cut off.")
-            digest.update(block)
-            length -= len(block)
-        if file.read() != digest.digest():
-            raise SnapshotFailure(f"{path} is damaged: its content does not match its digest.")
-
-
-def expired(names: list[str], keep: int) -> list[str]:
-    """Names of the snapshots to delete. 0 keeps all."""
-    return sorted(name for name in names if NAME.fullmatch(name))[:-keep] if keep else []
+def expired(names: list[str], keep: int, *, new: str) -> list[str]:
+    """Names of the snapshots to delete. 0 keeps all. The new one stays, also if the clock is behind."""
+    snapshots = sorted(filter(_disk_space.SNAPSHOT_NAME.fullmatch, names), key=lambda name: (name == new, name))
+    return snapshots[:-keep] if keep else []
 
 
 def run(*command: str) -> str:
@@ -66,36 +48,45 @@ def run(*command: str) -> str:
     return done.stdout
 
 
-def check_free_space(folder: str, data: str) -> None:
-    """Check that the folder has room for a copy of the database, which a snapshot is."""
-    needed = os.path.getsize(os.path.join(data, "member", "snap", "db")) + SPARE_BYTES
-    status = os.statvfs(folder)
-    if status.f_bavail * status.f_frsize < needed:
-        raise SnapshotFailure(f"{folder} has no room for another snapshot: {needed >> 20} MiB are needed.")
+def remove_partial_files(folder: str) -> None:
+    for name in (TEMPORARY_NAME, f"{TEMPORARY_NAME}.part"):
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(os.path.join(folder, name))
+
+
+def download(path: str, *, binaries: str) -> None:
+    """Write a snapshot to a file, and verify it."""
+    run(os.path.join(binaries, "etcdctl"), "snapshot", "save", path)
+    if not _disk_space.is_intact(path):
+        raise SnapshotFailure(f"{path} is damaged: its content does not match its digest.")
+    run(os.path.join(binaries, "etcdutl"), "snapshot", "status", path)
+    with open(path, "rb") as file:
+        os.fsync(file.fileno())
 
 
 def save(folder: str, *, keep: int, binaries: str, data: str) -> str:
     """Save to a temporary name, and rename the file once it is verified."""
     os.makedirs(folder, mode=0o700, exist_ok=True)
-    check_free_space(folder, data)
-    # Not the temporary name that the playbooks use, because one may save a snapshot at the same time.
-    path, new = os.path.join(folder, time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime())), os.path.join(folder, ".timer.new")
-    if os.path.lexists(new):
-        os.unlink(new)
+    remove_partial_files(folder)
     etcdctl = os.path.join(binaries, "etcdctl")
     # This read needs a quorum, because an isolated member would save old data. A health check would also fail if the database is full.
     run(etcdctl, "get", "quorate", "--count-only", "--write-out=fields")
     alarms = run(etcdctl, "alarm", "list")
     if "CORRUPT" in alarms:
         raise SnapshotFailure(f"The data of the members differ: {alarms.strip()}.")
-    run(etcdctl, "snapshot", "save", new)
-    verify(new)
-    run(os.path.join(binaries, "etcdutl"), "snapshot", "status", new)
-    descriptor = os.open(new, os.O_RDONLY)
-    os.fsync(descriptor)
-    os.close(descriptor)
-    os.rename(new, path)
-    for name in expired(os.listdir(folder), keep):
+
+    size = os.path.getsize(os.path.join(data, "member", "snap", "db"))
+    for name in _disk_space.make_room_for_snapshot(folder, size=size, data_directory=data, may_delete=keep > 0):
+        sys.stdout.write(f"{name} is deleted, to leave room for etcd and the pods.\n")
+
+    path = os.path.join(folder, time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime()))
+    temporary_path = os.path.join(folder, TEMPORARY_NAME)
+    try:
+        download(temporary_path, binaries=binaries)
+        os.rename(temporary_path, path)
+    finally:
+        remove_partial_files(folder)
+    for name in expired(os.listdir(folder), keep, new=os.path.basename(path)):
         os.unlink(os.path.join(folder, name))
     return path
 
@@ -105,8 +96,8 @@ def main() -> int:
     folder, keep, binaries, data = sys.argv[1:]
     try:
         path = save(folder, keep=int(keep), binaries=binaries, data=data)
-    except (SnapshotFailure, OSError, subprocess.TimeoutExpired) as failure:
-        sys.stderr.write(f"No snapshot was saved, and none was dropped: {failure}\n")
+    except (SnapshotFailure, _disk_space.SpaceError, OSError, subprocess.TimeoutExpired) as failure:
+        sys.stderr.write(f"No snapshot was saved: {failure}\n")
         return 1
     sys.stdout.write(f"{path} is saved and sound.\n")
     return 0

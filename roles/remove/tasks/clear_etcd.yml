@@ -21,6 +21,7 @@
   quorate.kubernetes.timer:
     name: etcd-snapshot
     files:
+      /usr/local/lib/quorate/_disk_space.py: ""
       /usr/local/lib/quorate/save_snapshot.py: ""
     state: absent
 

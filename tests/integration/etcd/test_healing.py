@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _healing_plan
 
@@ -118,6 +119,7 @@ def test_two_of_five_members_are_replaced(cluster: Cluster) -> None:
 @pytest.fixture
 def script(cluster: Cluster, monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     """The script that the timer runs, as a module."""
+    monkeypatch.setitem(sys.modules, "_disk_space", _disk_space)
     spec = importlib.util.spec_from_file_location("save_snapshot", SCRIPT)
     assert spec
     assert spec.loader

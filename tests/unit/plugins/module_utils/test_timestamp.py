@@ -27,7 +27,6 @@ def test_other_name_has_no_time(name):
 @pytest.mark.parametrize(
     ("script", "constant"),
     [
-        ("etcd/files/save_snapshot.py", "NAME"),
         ("etcd/files/upload_snapshot.py", "NAME"),
         ("monitoring/files/host_metrics.py", "SNAPSHOT"),
     ],

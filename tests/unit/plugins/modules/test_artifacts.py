@@ -5,8 +5,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import os
+import subprocess
 import zlib
 from collections.abc import Iterator
 from pathlib import Path
@@ -15,7 +17,13 @@ from typing import Any
 import pytest
 from ansible.module_utils.urls import open_url
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _apply, _download, _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space
+from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import (
+    _apply,
+    _download,
+    _observe,
+    _old_versions,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _users
 from tests import web_server
 
@@ -39,12 +47,12 @@ class Host:
     def path(self, name: str) -> Path:
         return self.destination / name
 
-    def send(self, **contents: bytes) -> None:
+    def send(self, version: str = "1", **contents: bytes) -> None:
         self.files, bundle = [], b""
         for name, content in contents.items():
             packed = zlib.compress(content)
             row = {
-                "path": str(self.path(f"p/1/{name}")),
+                "path": str(self.path(f"p/{version}/{name}")),
                 "sha256": sha256(content),
                 "mode": "0755",
                 "size": len(content),
@@ -175,6 +183,49 @@ def test_full_disk(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(_host.HostError, match=r"has 65 MB free, but 2 MB and 64 MB to spare are needed. Make room"):
         host.apply()
     assert not host.destination.exists()
+
+
+def install_versions(host: Host, *versions: str, content: bytes = b"program") -> list[str]:
+    for version in versions:
+        host.send(version, a=content)
+        host.apply()
+    return sorted(path.parent.name for path in host.destination.glob("p/*/a"))
+
+
+def test_only_the_previous_version_stays(host: Host) -> None:
+    assert install_versions(host, "1.8", "1.9", "1.10", "1.11") == ["1.10", "1.11"]
+    assert sorted(os.listdir(host.path("p"))) == ["1.10", "1.11"]
+    assert sorted(_observe.read_record()) == [str(host.path("p/1.10/a")), str(host.path("p/1.11/a"))]
+
+
+def test_old_version_stays_while_a_process_a_unit_or_a_link_uses_it(host: Host, monkeypatch) -> None:
+    unit = host.root / "a.service"
+    unit.write_text(f"ExecStart={host.path('p/1.20/a')}")
+    monkeypatch.setattr(_old_versions, "CONFIGURATION", [str(unit)])
+    host.link("a", "p/1.1/a")
+    install_versions(host, "1.1", content=Path("/bin/sleep").read_bytes())
+    host.links = []
+    install_versions(host, "1.0", content=Path("/bin/sleep").read_bytes())
+    running = subprocess.Popen(["sleep", "600"], executable=host.path("p/1.0/a"))
+    shim = subprocess.Popen(["/bin/sleep", "600"], env={"PATH": f"{host.path('p/1.3')}:/bin"})
+    try:
+        kept = install_versions(host, "1.2", "1.3", "1.20", "1.21", "1.22")
+    finally:
+        for process in (running, shim):
+            process.kill()
+            process.wait()
+    assert kept == ["1.0", "1.1", "1.20", "1.21", "1.22", "1.3"]
+    assert install_versions(host, "1.23") == ["1.1", "1.20", "1.22", "1.23"]
+
+
+@pytest.mark.parametrize(("free", "is_refused"), [(1001, True), (1002, False), (999, False)])
+def test_files_do_not_cause_evictions(host: Host, monkeypatch, free: int, is_refused: bool) -> None:
+    monkeypatch.setattr(_disk_space, "compute_eviction_threshold", lambda _path: 1000 << 20)
+    monkeypatch.setattr(_files, "get_free_bytes", lambda _path: free << 20)
+    host.send(a=bytes(2 << 20))
+    with pytest.raises(_host.HostError, match="evict pods") if is_refused else contextlib.nullcontext():
+        host.apply()
+    assert bool(host.installed()) != is_refused
 
 
 def test_file_deleted_since_the_observation_is_an_error(host: Host) -> None:

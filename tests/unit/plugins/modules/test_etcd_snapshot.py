@@ -39,5 +39,5 @@ def test_verified_checks_the_free_space_for_a_restore(
     if fits:
         assert etcd_snapshot.run(module, snapshot) == (False, "")
         return
-    with pytest.raises(SnapshotError, match="data has 455 MiB left, and restoring needs 456 MiB"):
+    with pytest.raises(SnapshotError, match="data has 455 MiB left, and the new data needs 456 MiB"):
         etcd_snapshot.run(module, snapshot)

@@ -66,6 +66,15 @@ def test_claim_ends_unless_it_is_renewed(ask, tmp_path):
     assert ask("a").holder
 
 
+def test_release_deletes_the_oldest_history_records(ask, tmp_path, monkeypatch):
+    monkeypatch.setattr(_claim, "KEPT_HISTORY_RECORDS", 2)
+    (claims.history(tmp_path).parent / "components").mkdir(parents=True)
+    for name in "abc":
+        ask(name)
+        ask(name, verb="release", record={"run": name})
+    assert sorted(path.name for path in claims.history(tmp_path).iterdir()) == ["b.json", "c.json"]
+
+
 def test_release_leaves_only_other_claims(ask, tmp_path):
     ask("a", "w1")
     ask("b", "w2")

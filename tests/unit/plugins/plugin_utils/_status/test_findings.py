@@ -212,7 +212,9 @@ def test_healthy_cluster_has_no_findings() -> None:
         ),
         pytest.param(
             {"hosts": {"m2": units(["etcd", "master", "node", "containerd"], **{"etcd-snapshot": "failed"})}},
-            ["b backups: etcd-snapshot has failed on m2"],
+            [
+                "w backups: etcd-snapshot has failed on m2. It saves no snapshot if the disk has too little room, or if the member is not healthy"
+            ],
             id="failed snapshot",
         ),
         pytest.param({"snapshot": 0.0, "backup": 0.0}, ["w backups: there is no etcd snapshot"], id="no backup"),
