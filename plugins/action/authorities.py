@@ -63,7 +63,10 @@ class ActionModule(_base.LocalAction):
         topology = _cluster_topology.find_topology(task_vars)
         cluster_hosts = _cluster_topology.get_hosts(task_vars)
         pools = topology.get("pools", {}) if topology else {}
-        maker = _authority_apply.AuthorityMaker(store, settings, pools=bool(pools))
+        snapshot_keys = _needs_snapshot_keys(
+            topology.get("remote", {}) if topology else {}, restores=arguments["restores"]
+        )
+        maker = _authority_apply.AuthorityMaker(store, settings, pools=bool(pools), snapshot_keys=snapshot_keys)
         apply = not self._task.check_mode
 
         address_problem = _moved_members.find_problem(topology, observed) if topology else ""
@@ -145,6 +148,18 @@ class ActionModule(_base.LocalAction):
                 content=store.read_trusted(name),
                 host=_journal.CLUSTER,
             )
+
+
+def _needs_snapshot_keys(remote: _cluster_topology.Remote, *, restores: bool) -> bool:
+    """Return whether to create the keys of the snapshots in the backup storage, if they are missing.
+
+    From then on, no plain snapshot is the latest. So a storage that has some waits for a run that replaces them.
+    """
+    if not remote or remote.get("problem"):
+        return False
+    members_upload = "uploads" in remote
+    has_snapshots = bool(remote.get("snapshot") or remote.get("uploads"))
+    return not has_snapshots or (members_upload and not restores)
 
 
 def _build_facts(store: _authority.AuthorityStore, pools: Mapping[str, Pool]) -> dict[str, Any]:

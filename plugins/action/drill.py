@@ -28,7 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill import _proof
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._drill._proof import DrillError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _uploads
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _snapshots, _uploads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _value_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import find_newest_snapshot_time
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import format_count
@@ -188,13 +188,14 @@ def find_snapshot(backups: _backups.BackupLocations, name: str, *, scratch: Path
     """
     upload = backups.find_upload(name)
     if upload and backups.storage:
-        return backups.find_snapshot(upload), f"{backups.storage.path}/{Path(upload).parent}"
+        return backups.find_snapshot(upload, sha256=None), f"{backups.storage.path}/{Path(upload).parent}"
 
     if name != _backups.LATEST:
-        path = backups.find_snapshot(name)
+        path = backups.find_snapshot(name, sha256=None)
         return path, str(path.parent)
 
-    if backups.storage is None:
+    store = backups.open_store()
+    if store is None:
         if not backups.snapshot_directory:
             raise DrillError(
                 "The control node has no snapshots, because etcd_snapshot_destination is empty. "
@@ -205,12 +206,11 @@ def find_snapshot(backups: _backups.BackupLocations, name: str, *, scratch: Path
             raise DrillError(f"There is no snapshot in {backups.snapshot_directory}. Run backup.")
         return newest, str(newest.parent)
 
-    names = _remote_state.select_snapshots(backups.storage.list_files())
-    if not names:
-        raise DrillError(f"There is no snapshot in {backups.storage.path}. Run backup.")
-    latest = max(names)
-    backups.storage.download(_remote_state.SNAPSHOTS + latest, scratch / latest)
-    return scratch / latest, backups.storage.path
+    latest = _snapshots.find_latest(store.list_snapshots())
+    if latest is None:
+        raise DrillError(f"There is no snapshot in {store.storage.path}. Run backup.")
+    store.download(latest, scratch / latest.base_name)
+    return scratch / latest.base_name, store.storage.path
 
 
 def _iter_archives(backups: _backups.BackupLocations) -> Iterator[_keys.KeySource]:

@@ -13,7 +13,7 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _inventory_sources, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
     _backups,
     _snapshot,
@@ -33,12 +33,14 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "keep": {"type": "int", "default": 0},
         "members": {"type": "list", "elements": "str", "default": []},
+        "pki_directory": {"type": "path"},
+        "pki_passphrase": {"type": "str", "default": "", "no_log": True},
         "remote_settings": {"type": "dict", "default": {}, "no_log": True},
         "snapshot": {"type": "path"},
         "snapshot_directory": {"type": "path"},
         "state": {"type": "str", "choices": ["chosen", "saved", "compared"], "required": True},
     }
-    ERRORS = (_snapshot.SnapshotError, _snapshot_files.SnapshotError, _local.LocalError, OSError)
+    ERRORS = (_client.StorageError, _snapshot.SnapshotError, _snapshot_files.SnapshotError, _local.LocalError, OSError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology = _cluster_topology.get_topology(task_vars)
@@ -58,7 +60,7 @@ class ActionModule(_base.LocalAction):
         notes = [_recovery_plan.describe_member(member) for member in members]
         for host in sorted(set(topology["etcd"]).difference(member.host for member in members)):
             notes.append(f"{host}: {'no data' if host in task_vars['ansible_play_hosts'] else 'not reached'}")
-        backups, backup_notes = _read_backups(directory, topology, settings=arguments["remote_settings"])
+        backups, backup_notes = _read_backups(directory, topology, arguments)
         notes += backup_notes
         try:
             newest = _choose(members, backups, named=arguments["members"])
@@ -100,7 +102,7 @@ def _choose(members: Sequence[MemberData], backups: Sequence[Backup], *, named: 
 
 
 def _read_backups(
-    directory: str, topology: _cluster_topology.Topology, *, settings: Mapping[str, Any]
+    directory: str, topology: _cluster_topology.Topology, arguments: Mapping[str, Any]
 ) -> tuple[list[Backup], list[str]]:
     """Return the latest backups of the control node and the backup storage, and a line about each.
 
@@ -111,18 +113,18 @@ def _read_backups(
     local = max(_backups.list_snapshots(directory), default=None)
     paths = {str(local): local} if local else {}
     if topology["remote"]:
-        storage = _client.BackupStorage(topology["remote"]["path"], settings)
+        storage = _client.BackupStorage(topology["remote"]["path"], arguments["remote_settings"])
+        store = _backups.open_store(storage, arguments["pki_directory"], arguments["pki_passphrase"])
         upload = _uploads.find_newer_upload(topology["remote"])
         try:
             if upload:
-                paths[upload] = _backups.fetch_upload(storage, upload)
-        except (_client.StorageError, OSError) as error:
+                paths[upload] = _backups.fetch_for_run(store, store.require(upload))
+        except (_client.StorageError, _local.LocalError, OSError) as error:
             notes.append(f"backup {upload}: not compared: {error}")
         try:
-            stored, _is_new = _backups.fetch_latest(storage, directory, apply=False)
-            if not local or stored.name > local.name:
-                stored, _is_new = _backups.fetch_latest(storage, str(_run_folder.path("latest")), apply=True)
-                paths[f"snapshots/{stored.name}" if upload else _backups.LATEST] = stored
+            latest = store.require_latest()
+            if not local or latest.base_name > local.name:
+                paths[latest.name if upload else _backups.LATEST] = _backups.fetch_for_run(store, latest)
         except (_client.StorageError, _local.LocalError, OSError) as error:
             notes.append(f"backup storage: not compared: {error}")
     for name, path in paths.items():

@@ -16,9 +16,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _archive,
+    _authority,
     _folder_owners,
     _generations,
     _passphrases,
+    _snapshot_keys,
     _x509,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory
@@ -63,8 +65,10 @@ class ActionModule(_base.LocalAction):
             )
             if sharing_warnings:
                 arguments = {**arguments, "keep": 0}
+            key_steps = self._create_snapshot_keys(arguments, task_vars)
             result = self._save(path, arguments, records=_read_records(task_vars))
-        except (_archive.ArchiveError, _local.LocalError, OSError) as error:
+            result["plan"] = key_steps + result["plan"]
+        except (_archive.ArchiveError, _authority.AuthorityError, _local.LocalError, OSError) as error:
             return {
                 "failed": True,
                 "msg": f"Saving {arguments['pki_directory']} in {path} failed: {error} No archive was deleted.",
@@ -74,6 +78,18 @@ class ActionModule(_base.LocalAction):
         if warnings:
             result["warnings"] = warnings
         return result
+
+    def _create_snapshot_keys(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> list[str]:
+        """Create the keys with which the playbook backup sends its snapshot, if they are missing. Return the plan."""
+        topology = _cluster_topology.find_topology(task_vars)
+        remote = topology.get("remote", {}) if topology else {}
+        sends_snapshot = arguments["confirmed_only"] and remote and not remote["problem"]
+        directory = arguments["pki_directory"]
+        if not sends_snapshot or _snapshot_keys.read(directory, arguments["pki_passphrase"]):
+            return []
+        if not self._task.check_mode:
+            _snapshot_keys.add_generation(directory, arguments["pki_passphrase"])
+        return [f"make {os.path.join(directory, _authority.SNAPSHOT_KEYS)}"]
 
     def _save(self, path: str, arguments: Mapping[str, Any], *, records: Mapping[str, str]) -> dict[str, Any]:
         files = _read_pki(arguments["pki_directory"], arguments["passphrase"])

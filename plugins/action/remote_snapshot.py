@@ -13,55 +13,54 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _snapshots
 
 
 class ActionModule(_base.LocalAction):
-    """Send a snapshot, or fetch the latest one."""
+    """Encrypt a snapshot, and send it."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "keep": {"type": "int", "default": 0},
         "path": {"type": "path", "required": True},
+        "pki_directory": {"type": "path", "required": True},
+        "pki_passphrase": {"type": "str", "default": "", "no_log": True},
         "remote": {"type": "str", "required": True},
         "settings": {"type": "dict", "default": {}, "no_log": True},
-        "state": {"type": "str", "choices": ["fetched", "sent"], "default": "sent"},
     }
 
-    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def work(self, arguments: Mapping[str, Any], _task_vars: dict[str, Any]) -> dict[str, Any]:
         storage = _client.BackupStorage(arguments["remote"], arguments["settings"])
         path = Path(arguments["path"])
         try:
-            if arguments["state"] == "sent":
-                plan = self._send(storage, path, keep=arguments["keep"])
-            else:
-                inventory_sources = task_vars.get("ansible_inventory_sources") or []
-                directory = _snapshot_files.choose_safe_directory(str(path), sources=inventory_sources)
-                path, is_new = _backups.fetch_latest(storage, directory, apply=not self._task.check_mode)
-                plan = [f"fetch {path.name} from {storage.path}"] if is_new else []
+            store = _backups.open_store(storage, arguments["pki_directory"], arguments["pki_passphrase"])
+            plan = self._send(store, path, keep=arguments["keep"])
         except (_client.StorageError, _local.LocalError, OSError) as error:
             raise _base.Refused(str(error)) from error
         return {"changed": bool(plan), "path": str(path), "plan": plan, "diff": _diff.format_plan(plan)}
 
-    def _send(self, storage: _client.BackupStorage, path: Path, *, keep: int) -> list[str]:
+    def _send(self, store: _snapshots.SnapshotStore, path: Path, *, keep: int) -> list[str]:
         """Upload a snapshot unless the storage has it, and then delete the expired ones. Return the plan."""
-        stored = _remote_state.select_snapshots(storage.list_files())
-        expired = _snapshot_plan.list_expired({*stored, path.name}, keep, new=path.name)
+        # A plain file with a later time may be planted, and must not push out a backup.
+        stored = [snapshot for snapshot in store.list_snapshots() if snapshot.key or snapshot.base_name <= path.name]
+        names = {snapshot.base_name for snapshot in stored}
+        expired = _snapshot_plan.list_expired({*names, path.name}, keep, new=path.name)
         plan = []
-        if path.name not in stored:
-            plan.append(f"send {path.name} to {storage.path}")
+        if not any(snapshot.key and snapshot.base_name == path.name for snapshot in stored):
+            plan.append(f"send {path.name} to {store.storage.path}")
             if not self._task.check_mode:
-                _upload(storage, path)
-        for name in expired:
-            plan.append(f"delete {name} there")
-            if not self._task.check_mode:
-                storage.delete(_remote_state.SNAPSHOTS + name)
+                _upload(store, path)
+        for snapshot in stored:
+            if snapshot.base_name in expired:
+                plan.append(f"delete {snapshot.base_name} there")
+                if not self._task.check_mode:
+                    store.storage.delete(snapshot.file)
         return plan
 
 
-def _upload(storage: _client.BackupStorage, path: Path) -> None:
+def _upload(store: _snapshots.SnapshotStore, path: Path) -> None:
     try:
-        storage.upload(path, _remote_state.SNAPSHOTS + path.name)
+        store.upload(path, f"{_snapshots.DIRECTORY}/{path.name}")
     except _client.StorageError as error:
         message = f"The snapshot {path} is only on the control node. {error} Nothing was deleted there."
         raise _client.StorageError(message) from error

@@ -29,6 +29,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import 
 COPY_FILE = "restore.db"
 RESULT_FILE = "restore.json"
 
+NO_KEYS = (
+    "This snapshot is not encrypted, so whoever can write to the backup storage could have planted it. "
+    "If this cluster has already had encrypted snapshots, somebody has deleted them: do not confirm."
+)
+
 
 class ActionModule(_base.LocalAction):
     """Check that a snapshot can be restored with the current keys, and write the copy that fits them."""
@@ -75,7 +80,7 @@ class ActionModule(_base.LocalAction):
                 f"Nothing was changed, because the latest snapshot has to be named. {origin} "
                 f"To restore the upload, add -e restore_snapshot={upload}"
             )
-        path, facts = _find_valid_snapshot(backups, name)
+        path, facts = _find_valid_snapshot(backups, name, sha256=arguments["sha256"])
         names = {arguments["snapshot"], upload or str(path.resolve())}
         _check_content(arguments, directory=topology["directory"], names=names, sha256=facts["sha256"])
         try:
@@ -98,6 +103,9 @@ class ActionModule(_base.LocalAction):
                 f"with its volumes and addresses. For a copy, add -e restore_copy_of={path.parent}"
             )
         if name == _backups.LATEST:
+            store = backups.open_store()
+            if store and not store.generations:
+                notes.append(NO_KEYS)
             newest = backups.find_newest_local_snapshot()
             if newest and newest.name > path.name:
                 notes.append(f"The control node has a newer snapshot than the backup storage: {newest}")
@@ -165,9 +173,11 @@ def _find_original(backups: str, snapshot: str, *, directory: str) -> tuple[_sou
         raise _base.Refused(f"Nothing was changed. {error}") from None
 
 
-def _find_valid_snapshot(backups: _backups.BackupLocations, name: str) -> tuple[Path, _snapshot_files.SnapshotFacts]:
+def _find_valid_snapshot(
+    backups: _backups.BackupLocations, name: str, *, sha256: str
+) -> tuple[Path, _snapshot_files.SnapshotFacts]:
     try:
-        path = backups.find_snapshot(name)
+        path = backups.find_snapshot(name, sha256=sha256)
         facts = _snapshot_files.read_facts(path)
         if facts["problem"]:
             raise _snapshot.SnapshotError(facts["problem"])

@@ -42,6 +42,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "api_server_flags": {"type": "dict", "default": {}},
     "names": {"type": "list", "elements": "str", "default": []},
     "namespace": {"type": "str", "default": ""},
+    "sha256": {"type": "str", "default": ""},
     "skip_unreadable": {"type": "bool", "default": False},
     "snapshot": {"type": "str", "default": _backups.LATEST},
     "timeout": {"type": "int", "default": 300},
@@ -70,7 +71,7 @@ class ActionModule(_host_action.HostAction):
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
         selection = _selection.Selection(arguments["namespace"], sorted(arguments["names"]))
         backups = _backups.BackupLocations.from_task(arguments, task_vars)
-        snapshot = backups.find_snapshot(arguments["snapshot"])
+        snapshot = backups.find_snapshot(arguments["snapshot"], sha256=arguments["sha256"])
         upload = backups.find_upload(arguments["snapshot"])
         self._display.display(f"Reading the snapshot {upload or snapshot}")
         facts = _snapshot_files.read_facts(snapshot)

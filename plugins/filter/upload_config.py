@@ -10,7 +10,7 @@ short_description: Internal. Tell an etcd member where it uploads its snapshots
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Returns the configuration file of the unit C(etcd-upload). It has the key of the members.
+  - Returns the configuration file of the unit C(etcd-upload). It has the keys of the members.
 extends_documentation_fragment:
   - quorate.kubernetes._internal.filter
 positional: _input
@@ -25,6 +25,10 @@ options:
     required: true
   member:
     description: Name of the member.
+    type: str
+    required: true
+  key:
+    description: The key that encrypts the snapshots of the members. Without one, they upload nothing.
     type: str
     required: true
   keep:
@@ -43,14 +47,20 @@ from typing import Any
 
 
 def upload_config(
-    _input: Mapping[str, Any], *, path: str, member: str, keep: int | str, proxy: Mapping[str, Any] | None = None
+    _input: Mapping[str, Any],
+    *,
+    path: str,
+    member: str,
+    key: str,
+    keep: int | str,
+    proxy: Mapping[str, Any] | None = None,
 ) -> str:
     # Each run loads all filters, and one without a backup storage should not pay for this code.
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _container_runtime
     from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _uploads
 
     environment = _container_runtime.build_proxy_environment(proxy or {})
-    config = _uploads.build_config(_input, path=path, member=member, keep=int(keep), proxy=environment)
+    config = _uploads.build_config(_input, path=path, member=member, key=key, keep=int(keep), proxy=environment)
     # Without a first line, ansible-core 2.18 would turn the text into a dictionary.
     return f"# It has the key of the members.\n{json.dumps(config, indent=2, sort_keys=True)}\n"
 

@@ -19,9 +19,10 @@ options:
       - V(service_account_key) is the key that signs service account tokens, as PEM.
       - V(encryption_keys) is the list of keys that encrypt Secrets in etcd, each with C(name) and C(secret). The first one encrypts new data.
       - V(pool_authority_key) is the key with which the controller managers sign the certificates of the nodes of pools, as PEM.
+      - V(upload_key) is the key with which etcd members encrypt the snapshots that they upload. It is empty if there is none yet.
     type: list
     elements: str
-    choices: [service_account_key, encryption_keys, pool_authority_key]
+    choices: [service_account_key, encryption_keys, pool_authority_key, upload_key]
     required: true
   pki_directory:
     description:
@@ -65,12 +66,13 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _snapshot_keys, _x509
 
 TERMS = {
     "service_account_key": _authority.SIGNING_KEY,
     "encryption_keys": _authority.ENCRYPTION_KEYS,
     "pool_authority_key": "pools/ca.key",
+    "upload_key": _authority.SNAPSHOT_KEYS,
 }
 # In check mode, templates need values before the secrets exist.
 PLACEHOLDERS: dict[str, Any] = {
@@ -94,6 +96,9 @@ class LookupModule(LookupBase):
         if term not in TERMS:
             raise AnsibleLookupError(f"There is no secret {term}. Choose among {', '.join(TERMS)}.")
         try:
+            if term == "upload_key":
+                generations = _snapshot_keys.read(store.directory, self.get_option("passphrase"))
+                return generations[-1].members if generations else ""
             if check_mode and _local.read(store.path(TERMS[term])) is None:
                 return PLACEHOLDERS[term]
             if term == "pool_authority_key":

@@ -29,6 +29,15 @@ options:
     type: list
     elements: str
     default: []
+  pki_directory:
+    description:
+      - PKI directory on the control node. It has the keys of the snapshots in the backup storage.
+    type: path
+  pki_passphrase:
+    description:
+      - Passphrase of its keys.
+    type: str
+    default: ''
   remote_settings:
     description:
       - Options of rclone for the backup storage.

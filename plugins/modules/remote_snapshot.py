@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: remote_snapshot
-short_description: Internal. Send an etcd snapshot to backup storage, or fetch the latest one
+short_description: Internal. Encrypt an etcd snapshot, and send it to backup storage
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
@@ -26,9 +26,19 @@ options:
     default: 0
   path:
     description:
-      - On the control node, the snapshot to send, or the directory for the fetched one.
+      - The snapshot on the control node.
     type: path
     required: true
+  pki_directory:
+    description:
+      - PKI directory on the control node. It has the key that encrypts the snapshot.
+    type: path
+    required: true
+  pki_passphrase:
+    description:
+      - Passphrase of its keys.
+    type: str
+    default: ''
   remote:
     description:
       - The directory in the backup storage, as in C(cluster_remote).
@@ -39,12 +49,6 @@ options:
       - The options of an rclone backend, as in C(cluster_remote_settings).
     type: dict
     default: {}
-  state:
-    description:
-      - Whether to send or to fetch.
-    type: str
-    choices: [fetched, sent]
-    default: sent
 """
 
 EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -65,6 +65,10 @@ options:
     description: Options of the rclone backend, if the cluster has backup storage.
     type: dict
     default: {}
+  sha256:
+    description: The SHA-256 of a plain snapshot in the backup storage, which is read only with it.
+    type: str
+    default: ''
   skip_unreadable:
     description: Whether to go on without the objects that are damaged, or whose key is lost.
     type: bool

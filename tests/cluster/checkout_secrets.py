@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import dataclasses
+import functools
 import io
 import json
 import re
@@ -28,7 +29,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, utils
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects, _snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets, _x509
-from tests import certificates
+from tests import certificates, stored_snapshots
 
 from .api import Api
 from .tls import anonymous_context
@@ -67,6 +68,7 @@ class CheckoutSecrets:
         self.passphrases: dict[str, str] = {}
         self.keys: dict[str, _x509.PrivateKey] = {}
         self.encryption_keys: dict[str, _encryption.EncryptionKey] = {}
+        self.snapshot_keys: dict[str, list[str]] = {}
         self.tokens: dict[str, str] = {}
         self.certificates: set[x509.Certificate] = set()
 
@@ -107,6 +109,8 @@ class CheckoutSecrets:
             self.encryption_keys[f"{place}:{match.start()}"] = _encryption.EncryptionKey.from_entry(
                 json.loads(match[0])
             )
+        if keys := stored_snapshots.find_keys(content):
+            self.snapshot_keys[place] = keys
         for match in TOKEN.finditer(content):
             self.tokens[f"{place}:{match.start()}"] = match[0].decode()
 
@@ -137,10 +141,23 @@ class Targets:
             opened[place] = set(self._try_key(key, secrets.certificates))
         for place, token in secrets.tokens.items():
             opened[place] = set(self._try_token(token))
-        newest = max(self.storage.glob("snapshots/*.db"))
-        for place, encryption_key in secrets.encryption_keys.items():
-            opened[place] = {"newest snapshot"} if any(decrypt_values(newest, encryption_key)) else set()
+        opened.update(self._try_newest_snapshot(secrets))
         return opened
+
+    def _try_newest_snapshot(self, secrets: CheckoutSecrets) -> Iterator[tuple[str, set[str]]]:
+        """Try the keys of snapshots on the stored file, and the keys of Secrets on its plain content."""
+        newest = max(self.storage.glob("snapshots/*.bin"))
+        decrypt = functools.partial(stored_snapshots.decrypt, f"snapshots/{newest.name}", newest.read_bytes())
+        for place, keys in secrets.snapshot_keys.items():
+            yield place, {"stored snapshot"} if decrypt(keys) else set()
+
+        content = decrypt(CheckoutSecrets(self.checkout).snapshot_keys["inventory/pki/encryption/snapshots.txt"])
+        assert content, f"the team cannot open {newest}"
+        with tempfile.NamedTemporaryFile() as file:
+            plain = Path(file.name)
+            plain.write_bytes(content)
+            for place, encryption_key in secrets.encryption_keys.items():
+                yield place, {"newest snapshot"} if any(decrypt_values(plain, encryption_key)) else set()
 
     def _try_passphrase(self, passphrase: str) -> Iterator[str]:
         for name, content in (read_files(self.checkout) | read_files(self.storage)).items():

@@ -13,7 +13,7 @@ from pathlib import Path
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from testinfra.host import Host
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _snapshot_keys, _x509
 
 from . import ssh
 from .api import decode_field, load_kubeconfig
@@ -100,6 +100,9 @@ def control_node_secrets(inventory: Path, *, passphrase: str = "") -> dict[str, 
     found = {str(path): _x509.dump_private_key(key).decode() for path, key in keys.items() if key}
     assert len(found) > 3, found.keys()
     found |= {f"pki/{_authority.ENCRYPTION_KEYS}: {key['name']}": key["secret"] for key in store.read_encryption_keys()}
+    for keys in _snapshot_keys.read(store.directory, passphrase):
+        found[f"pki/{_authority.SNAPSHOT_KEYS}: backup, {keys.created}"] = keys.backup
+        found[f"pki/{_authority.SNAPSHOT_KEYS}: members, {keys.created}"] = keys.members
     return found | {
         path.name: decode_field(load_kubeconfig(path)["user"], "client-key-data")
         for path in inventory.glob("*.kubeconfig")

@@ -263,7 +263,7 @@ class Oracle:
 
     def _stores(self, seen: View) -> dict[str, view.Files]:
         """The places whose backups count."""
-        return {REMOTE: seen.remote} if self._setup.remote else dict(seen.checkouts)
+        return {REMOTE: keys.decrypt_snapshots(seen.remote)} if self._setup.remote else dict(seen.checkouts)
 
     # --- the invariants, in their order
 
@@ -315,6 +315,8 @@ class Oracle:
         if _recorded_backup(run.after) > _recorded_backup(run.before):
             yield from self._new_backup(run, own)
         for store, name in sorted(self._backups):
+            if stores[store].get(name) == b"":
+                yield f"the newest archive of {store} lacks the key that encrypts the good snapshot {name}"
             if name in stores[store] and (lacking := keys.lacking(stores[store][name], keys.archived(stores[store]))):
                 yield f"no archive of {store} has the key {', '.join(lacking)}, which the good snapshot {name} needs"
         if _calls_backup_good(run) and not any(map(_newest_opens, stores.values())):

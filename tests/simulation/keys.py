@@ -14,6 +14,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 
+from tests import stored_snapshots
 from tests.simulation import view
 
 PASSPHRASE = "only a test of passphrases"
@@ -122,6 +123,17 @@ def kept(files: view.Files) -> set[str]:
     """The keys in the plain files of a checkout, and in the hidden archives that a run keeps of a pki that it replaces."""
     copies = [_opened(content) for path, content in files.items() if path.startswith(".") and path.endswith(".vault")]
     return {key for one in (files, *copies) for key in secret(one)}
+
+
+def decrypt_snapshots(remote: view.Files) -> view.Files:
+    """The files of the remote, with each snapshot under its name. It is empty if the newest archive lacks its key."""
+    found = {path: content for path, content in remote.items() if not path.endswith(".bin")}
+    available = [
+        key for one in archives(remote)[-1:] for content in one.values() for key in stored_snapshots.find_keys(content)
+    ]
+    for path in remote.keys() - found.keys():
+        found[stored_snapshots.get_name(path)] = stored_snapshots.decrypt(path, remote[path], available) or b""
+    return found
 
 
 def lacking(snapshot: bytes, available: Iterable[str]) -> list[str]:

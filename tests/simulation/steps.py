@@ -25,6 +25,7 @@ Only the state machine takes these:
 
     storage: stop, start             the backup storage is down, or up again
     storage: copy_archive            its first archive is copied to the next number
+    storage: plant_snapshots         its first snapshot is copied to a later name, encrypted and plain
     NAME: set passphrase=N           the passphrase of the archives, which begins as 1
     NAME: rotate_passphrases         with all lower numbers as the former passphrases
     NAME: PLAYBOOK killed=write:N    the run is killed after its N-th write of a local file, a stored file or the records

@@ -14,6 +14,7 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from lab import paths, platform
 from lab.cloud import Cloud
 from lab.podman import Lab
+from tests import stored_snapshots
 from tests.cluster.api import KubeconfigApi
 from tests.cluster.checkout_secrets import CheckoutSecrets, Targets, read_files
 from tests.cluster.playbook import assert_unchanged
@@ -31,7 +32,7 @@ OLD_PASSPHRASES = {
     "pki_archive_passphrase": "the old passphrase of the archives",
 }
 SECRETS = "/api/v1/namespaces/default/secrets"
-EVERYTHING = {"API", "kubelet", "etcd", "pool", "pki", "archive", "newest snapshot"}
+EVERYTHING = {"API", "kubelet", "etcd", "pool", "pki", "archive", "stored snapshot", "newest snapshot"}
 
 
 def run(reader, command, *, fails=False):
@@ -137,8 +138,8 @@ def test_only_the_new_checkout_opens_anything():
 def test_colleague_restores_an_old_snapshot_with_only_the_new_passphrases(pools):
     assert pools.api.request(f"{SECRETS}/password", method="DELETE").status == 200
     COLLEAGUE.set(**TEAM.variables())
-    snapshot = min(STORAGE.glob("snapshots/*.db"))
-    run(COLLEAGUE, f"restore -e restore_snapshot=snapshots/{snapshot.name} -e restore_confirmed=kubernetes")
+    snapshot = stored_snapshots.list_names(STORAGE)[0]
+    run(COLLEAGUE, f"restore -e restore_snapshot={snapshot} -e restore_confirmed=kubernetes")
     assert base64.b64decode(pools.api.get(f"{SECRETS}/password")["data"]["value"]).decode() == TEST_SECRET
     pools.wait_for("web-1")
     assert_leaver_is_locked_out()

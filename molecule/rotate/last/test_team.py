@@ -216,14 +216,16 @@ def test_timer_makes_backups_and_every_control_node_learns_of_them(anna, invento
     control_node.remove(tmp_path)
 
 
-def test_sftp_server_gets_keys_and_snapshot(anna, hosts, addresses):
+def test_sftp_server_gets_keys_and_snapshot(anna, hosts, addresses, tmp_path):
+    known_hosts = tmp_path / "known_hosts"
+    known_hosts.touch()
     run_command(hosts["m3"], "mkdir /srv/backups")
     settings = {
         "type": "sftp",
         "host": addresses["m3"],
         "user": "root",
         "key_file": str(paths.cache().key),
-        "known_hosts_file": "none",
+        "known_hosts_file": str(known_hosts),
     }
     anna.use(
         {
@@ -232,9 +234,14 @@ def test_sftp_server_gets_keys_and_snapshot(anna, hosts, addresses):
             "pki_archive_passphrase": "passphrase of the team",
         }
     )
+    refused = anna.run("backup")
+    assert (refused.code, "key is unknown" in refused.flat_output) == (2, True), refused.last_lines
+    host_keys = run_command(hosts["m3"], "cat /etc/ssh/ssh_host_*_key.pub").splitlines()
+    known_hosts.write_text("".join(f"{addresses['m3']} {key}\n" for key in host_keys))
     assert_ok(anna.run("backup"))
     assert re.fullmatch(
-        r"snapshots/\w+\.db\s+state/000001-\S+\.vault\s*", run_command(hosts["m3"], "cd /srv/backups && ls */*")
+        r"snapshots/\w+\.db\.\w+\.bin\s+state/000001-\S+\.vault\s*",
+        run_command(hosts["m3"], "cd /srv/backups && ls */*"),
     )
     run_command(hosts["m3"], "rm -r /srv/backups")
 

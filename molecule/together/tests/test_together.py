@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority
 from lab import helm, paths, platform
 from lab.cloud import Cloud
 from lab.podman import Lab
+from tests import stored_snapshots
 from tests.cluster.api import connect
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import all_voters, encryption_keys_in_use, find_leader, member_roles
@@ -86,8 +87,8 @@ def files_in(*folders):
 
 
 def snapshots():
-    """The snapshots on the remote, oldest first."""
-    return sorted(REMOTE.glob("snapshots/*.db"))
+    """The names of the snapshots on the remote, as snapshots/TIME.db, oldest first."""
+    return [Path(name) for name in stored_snapshots.list_names(REMOTE)]
 
 
 def first_api():
@@ -113,7 +114,7 @@ def upload_snapshot(hosts, name):
     """Have a member save and upload a snapshot. Return its name in the storage."""
     run_command(hosts[name], "systemctl start etcd-snapshot && systemctl restart etcd-upload")
     saved = run_command(hosts[name], "ls /var/lib/quorate/snapshots").split()[-1]
-    assert (UPLOADS / name / saved).exists()
+    assert f"members/{name}/{saved}" in stored_snapshots.list_names(REMOTE, f"members/{name}")
     return f"members/{name}/{saved}"
 
 

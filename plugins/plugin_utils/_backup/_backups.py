@@ -15,9 +15,14 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _s
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _keys, _snapshot, _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state, _uploads
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _snapshot_keys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _snapshots, _state, _uploads
 
 LATEST = "latest"
+NOT_ENCRYPTED = (
+    "{name} in {remote} is not encrypted, so whoever can write there could have planted it. Its SHA-256 is {sha256}. "
+    "If you trust this file, add -e restore_sha256={sha256}"
+)
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "archive_directory": {"type": "path", "required": True},
@@ -69,6 +74,12 @@ class BackupLocations:
             newer_upload=_uploads.find_newer_upload(topology["remote"]),
         )
 
+    def open_store(self) -> _snapshots.SnapshotStore | None:
+        """Return the snapshots of the backup storage, if there is one."""
+        if self.storage is None:
+            return None
+        return open_store(self.storage, self.pki_directory, self.pki_passphrase)
+
     def find_upload(self, name: str) -> str:
         """Return the path in the backup storage if the name of a snapshot means the upload of a member."""
         if name == LATEST:
@@ -76,53 +87,66 @@ class BackupLocations:
         is_upload = self.storage and _uploads.NAME.fullmatch(name) and not Path(self.directory, name).exists()
         return name if is_upload else ""
 
-    def find_snapshot(self, name: str) -> Path:
+    def find_snapshot(self, name: str, *, sha256: str | None = "") -> Path:
         """Return the file of a snapshot. Its checksum is not verified.
 
         The name is a path, which may be relative to the directory of the cluster, or LATEST. The latest snapshot is
         fetched from the backup storage. Without a backup storage, it is the newest one of the control node.
         A missing C(snapshots/TIME.db) is fetched too, if the backup storage has it. So is the upload of a member.
+
+        A snapshot of the backup storage that is not trusted needs its C(sha256). None accepts any, for a drill.
         """
-        upload = self.find_upload(name)
         try:
-            if upload and self.storage:
-                return fetch_upload(self.storage, upload)
-            return self._find_latest_snapshot() if name == LATEST else self._find_named_snapshot(name)
+            name = self.find_upload(name) or name
+            return self._find_latest_snapshot() if name == LATEST else self._find_named_snapshot(name, sha256)
         except (_client.StorageError, _local.LocalError, OSError) as error:
             raise _snapshot.SnapshotError(str(error)) from error
 
     def _find_latest_snapshot(self) -> Path:
-        if self.storage:
-            path, _is_new = fetch_latest(self.storage, self.snapshot_directory, apply=True)
-            return path
+        store = self.open_store()
+        if store:
+            return _fetch_to_directory(store, store.require_latest(), self.snapshot_directory)
         newest = self.find_newest_local_snapshot()
         if newest is None:
             raise _snapshot.SnapshotError(f"{self.snapshot_directory} has no snapshot, and cluster_remote is not set.")
         return newest
 
-    def _find_named_snapshot(self, name: str) -> Path:
+    def _find_named_snapshot(self, name: str, sha256: str | None) -> Path:
         path = Path(self.directory, os.path.expanduser(name))
-        if path.exists() or name != _remote_state.SNAPSHOTS + path.name or not self.snapshot_directory:
+        is_upload = bool(self.find_upload(name))
+        if name == f"{_snapshots.DIRECTORY}/{path.name}" and self.snapshot_directory and not path.exists():
+            path = Path(self.snapshot_directory, path.name)
+        elif not is_upload:
             return path
-        path = Path(self.snapshot_directory, path.name)
-        if not path.exists() and self.storage and name in self.storage.list_files():
-            _download(self.storage, path)
+        store = None if path.exists() else self.open_store()
+        if store is None:
+            return path
+
+        snapshot = store.require(name)
+        if snapshot.is_trusted and not is_upload:
+            return _fetch_to_directory(store, snapshot, self.snapshot_directory)
+        path = fetch_for_run(store, snapshot)
+        if not snapshot.is_trusted and sha256 is not None:
+            actual = _snapshot_files.read_facts(path)["sha256"]
+            if sha256.lower() != actual:
+                raise _client.StorageError(NOT_ENCRYPTED.format(name=name, remote=store.storage.path, sha256=actual))
         return path
 
     def list_snapshots(self) -> list[str]:
         """List the file names of the snapshots on the control node and in the backup storage, the oldest first."""
         names = {path.name for path in list_snapshots(self.snapshot_directory)}
-        if self.storage:
-            try:
-                names.update(_remote_state.select_snapshots(self.storage.list_files()))
-            except _client.StorageError as error:
-                raise _snapshot.SnapshotError(str(error)) from error
-        return sorted(names)
+        try:
+            store = self.open_store()
+            stored = store.list_snapshots() if store else []
+        except _client.StorageError as error:
+            raise _snapshot.SnapshotError(str(error)) from error
+        return sorted(names.union(snapshot.base_name for snapshot in stored))
 
     def list_uploads(self) -> list[str]:
         """List the paths of the snapshots that members have uploaded, the oldest first."""
         try:
-            uploads = _uploads.list_uploads(self.storage) if self.storage else []
+            store = self.open_store()
+            uploads = _uploads.list_uploads(store) if store else []
         except _client.StorageError as error:
             raise _snapshot.SnapshotError(str(error)) from error
         return [upload.name for upload in uploads if not upload.is_misdated]
@@ -148,57 +172,45 @@ def list_snapshots(directory: str) -> list[Path]:
     return [path for path in Path(directory).glob("*") if _snapshot_plan.SNAPSHOT_NAME.fullmatch(path.name)]
 
 
-def fetch_latest(storage: _client.BackupStorage, directory: str, *, apply: bool) -> tuple[Path, bool]:
-    """Fetch the newest snapshot of the backup storage. Return its path, and whether the directory lacked it."""
-    names = _remote_state.select_snapshots(storage.list_files())
-    if not names:
-        raise _client.StorageError(f"{storage.path} has no snapshot.")
-    path = Path(directory, names[-1])
-    if path.exists():
-        return path, False
-    if apply:
-        _download(storage, path)
-    return path, True
+def open_store(storage: _client.BackupStorage, pki_directory: str, pki_passphrase: str) -> _snapshots.SnapshotStore:
+    try:
+        return _snapshots.SnapshotStore(storage, _snapshot_keys.read(pki_directory, pki_passphrase))
+    except (_authority.AuthorityError, _local.LocalError) as error:
+        raise _client.StorageError(str(error)) from error
 
 
-def fetch_upload(storage: _client.BackupStorage, name: str) -> Path:
-    """Fetch and verify the snapshot of a member. It is deleted when the run ends.
+def fetch_for_run(store: _snapshots.SnapshotStore, snapshot: _snapshots.StoredSnapshot) -> Path:
+    """Fetch a snapshot to a file that is deleted when the run ends.
 
-    Among the snapshots of the control node, it would later pass for one of them, or be read as inventory.
+    Among the snapshots of the control node, an upload or a plain one would later pass for one of them.
     """
-    path = _run_folder.path(name)
-    if path.exists():
-        return path
-    partial = path.with_suffix(_client.PARTIAL_SUFFIX)
+    path = _run_folder.path(snapshot.name)
+    if not path.exists():
+        _download(store, snapshot, path)
+    return path
+
+
+def _fetch_to_directory(store: _snapshots.SnapshotStore, snapshot: _snapshots.StoredSnapshot, directory: str) -> Path:
+    path = Path(directory, snapshot.base_name)
+    if not path.exists():
+        _snapshot_files.make_directory(directory)
+        _download(store, snapshot, path)
+    return path
+
+
+def _download(store: _snapshots.SnapshotStore, snapshot: _snapshots.StoredSnapshot, path: Path) -> None:
+    """Download a snapshot. It gets its final name only after it was verified."""
+    partial = path.with_name(f".{path.name}{_client.PARTIAL_SUFFIX}")
+    advice = "Name another one, as snapshots/TIME.db or members/HOST/TIME.db."
     try:
         with _snapshot_files.limit_to_free_space(str(path.parent)):
-            storage.download(name, partial)
-    except _snapshot_files.SnapshotError as error:
-        raise _client.StorageError(str(error)) from error
-    # To rclone, a missing file in a bucket is an empty directory.
-    if not partial.is_file():
-        raise _client.StorageError(f"{storage.path} has no file {name}.")
-    problem = _snapshot_files.read_facts(partial)["problem"]
-    if problem:
-        raise _client.StorageError(
-            f"{name} in {storage.path} is damaged. Name another one, as snapshots/TIME.db or members/HOST/TIME.db. "
-            + problem.replace(str(partial), name)
-        )
-    return partial.replace(path)
-
-
-def _download(storage: _client.BackupStorage, path: Path) -> None:
-    """Download a snapshot. It gets its final name only after it was verified."""
-    _snapshot_files.make_directory(str(path.parent))
-    partial = path.with_name(f".{path.name}.part")
-    try:
-        storage.download(_remote_state.SNAPSHOTS + path.name, partial)
-        problem = _snapshot_files.read_facts(partial)["problem"]
+            store.download(snapshot, partial)
+        problem = _snapshot_files.read_facts(partial)["problem"].replace(str(partial), snapshot.name)
         if problem:
-            raise _client.StorageError(
-                f"{path.name} in {storage.path} is damaged. Name another one, as snapshots/TIME.db. {problem}"
-            )
+            raise _client.StorageError(f"{snapshot.name} in {store.storage.path} is damaged. {advice} {problem}")
         _local.set_mode(str(partial), _local.FILE_MODE)
         partial.replace(path)
+    except (_client.Unavailable, _snapshot_files.SnapshotError) as error:
+        raise _client.StorageError(f"{snapshot.name} cannot be fetched. {error} {advice}") from error
     finally:
         partial.unlink(missing_ok=True)

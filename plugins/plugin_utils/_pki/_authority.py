@@ -44,6 +44,8 @@ NEXT_SIGNING_KEY = "service_account/next.key"
 FORMER_SIGNING_KEY = "service_account/former.key"
 ENCRYPTION_KEYS = "encryption/keys.json"
 FORMER_ENCRYPTION_KEYS = "encryption/former.json"
+SNAPSHOT_KEYS = "encryption/snapshots.txt"
+"""The keys of the snapshots in the backup storage."""
 PROGRESS_FILE = "rotation.json"
 TOKEN_KEY = "pools/token.key"
 """The tokens of pools are derived from it."""
@@ -53,7 +55,7 @@ TOKEN_KEY_HISTORY = "pools/token-keys.txt"
 RETIRED_PASSPHRASES = "retired-passphrases.txt"
 """A salted hash of each passphrase that was replaced, one on each line and the oldest first."""
 
-ENCRYPTION_FILES = (FORMER_ENCRYPTION_KEYS, ENCRYPTION_KEYS)
+ENCRYPTION_FILES = (SNAPSHOT_KEYS, FORMER_ENCRYPTION_KEYS, ENCRYPTION_KEYS)
 SECRET_FILES = (
     SIGNING_KEY,
     NEXT_SIGNING_KEY,

@@ -27,6 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _authority,
     _key_encryption,
     _plan,
+    _snapshot_keys,
     _vault,
     _x509,
 )
@@ -63,7 +64,15 @@ class AuthorityStep:
 class AuthorityMaker:
     """Finds and creates what is missing in the directory of a store."""
 
-    def __init__(self, store: _authority.AuthorityStore, settings: AuthoritySettings, *, pools: bool = False) -> None:
+    def __init__(
+        self,
+        store: _authority.AuthorityStore,
+        settings: AuthoritySettings,
+        *,
+        pools: bool = False,
+        snapshot_keys: bool = False,
+    ) -> None:
+        self._needs_snapshot_keys = snapshot_keys
         self._authorities = _model.ALL_AUTHORITIES if pools else _model.AUTHORITIES
         self._store = store
         self._settings = settings
@@ -86,6 +95,8 @@ class AuthorityMaker:
         steps += self._plan_signing_key()
         if not self._exists(_authority.ENCRYPTION_KEYS):
             steps.append(self._build_step("make", _authority.ENCRYPTION_KEYS, self._make_encryption_keys))
+        if self._needs_snapshot_keys and not self._exists(_authority.SNAPSHOT_KEYS):
+            steps.append(self._build_step("make", _authority.SNAPSHOT_KEYS, self.add_snapshot_keys))
         return steps + self._plan_protection()
 
     def carry_out(self) -> list[AuthorityStep]:
@@ -305,6 +316,9 @@ class AuthorityMaker:
 
     def _make_encryption_keys(self) -> None:
         self.write_encryption_keys([create_encryption_key()])
+
+    def add_snapshot_keys(self) -> None:
+        _snapshot_keys.add_generation(self._store.directory, self._settings.passphrase)
 
     def write_encryption_keys(self, keys: Sequence[Mapping[str, Any]], name: str = _authority.ENCRYPTION_KEYS) -> None:
         """Write the keys that encrypt Secrets, in their order."""

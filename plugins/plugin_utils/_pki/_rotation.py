@@ -19,6 +19,8 @@ and begins once the user has provided C(next.crt).
 
 A pool has only one token at a time. So the token key has no stage C(use), and C(drop) switches to the new one. By then
 no old CA or key of the same rotation can read the new tokens.
+
+The keys of the snapshots in the backup storage are replaced in the stage C(drop) of the keys that encrypt Secrets.
 """
 
 from __future__ import annotations
@@ -53,6 +55,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority
     PROGRESS_FILE,
     SIGNING_KEY,
     SIGNING_TRUSTED,
+    SNAPSHOT_KEYS,
     TOKEN_KEY,
     TRUSTED,
 )
@@ -133,9 +136,7 @@ class Rotation:
             }
             return key_planners[stage]()
         if name == ENCRYPTION:
-            change_keys = partial(self._change_encryption_keys, stage)
-            descriptions = {ADD: "add a new key to", USE: "switch to the new key in", DROP: "drop the old key from"}
-            return [self._build_step(descriptions[stage], _authority.ENCRYPTION_KEYS, change_keys)]
+            return self._plan_encryption_keys(stage)
         if name == POOL_TOKENS:
             return [self._plan_token_key(stage)]
         ca_planners = {ADD: self._plan_add_ca, USE: self._plan_use_ca, DROP: self._plan_drop_ca}
@@ -544,6 +545,15 @@ class Rotation:
             return ADD
         # The first key encrypts. A new key is appended, and the stage use moves it to the front.
         return USE if keys[0]["created"] < keys[-1]["created"] else DROP
+
+    def _plan_encryption_keys(self, stage: str) -> list[AuthorityStep]:
+        steps = []
+        # First, because the other step ends the stage. An interrupted run then only adds keys once more.
+        if stage == DROP and self._store.read(SNAPSHOT_KEYS):
+            steps.append(self._build_step("add new keys to", SNAPSHOT_KEYS, self._maker.add_snapshot_keys))
+        change_keys = partial(self._change_encryption_keys, stage)
+        descriptions = {ADD: "add a new key to", USE: "switch to the new key in", DROP: "drop the old key from"}
+        return [*steps, self._build_step(descriptions[stage], _authority.ENCRYPTION_KEYS, change_keys)]
 
     def _change_encryption_keys(self, stage: str) -> None:
         keys = self._store.read_encryption_entries()

@@ -37,9 +37,11 @@ HINTS = {
         "Otherwise write BUCKET/DIRECTORY, and set cluster_remote_settings"
     ),
     "knownhosts: key": (
-        "Compare the host keys with known_hosts_file. "
+        f"Compare the host keys with known_hosts_file, which is {_rclone.KNOWN_HOSTS} by default. "
         "Older versions of rclone need all types there, as ssh-keyscan prints them"
     ),
+    "known_hosts_file": f"Add the host keys of the server to that file, which is {_rclone.KNOWN_HOSTS} by default",
+    "failed to authenticate decrypted block": "The file is damaged, or somebody has replaced it",
     "AccessDenied": (
         "The key has to list, read, write and delete there. "
         "For the credentials of the machine or its environment, set env_auth"
@@ -55,10 +57,20 @@ class BackupStorage:
     Attributes:
         path: The directory. Without settings, it is an absolute path or has the form C(name:bucket/directory).
         settings: The options of a backend of rclone, with its C(type).
+        encryption: The variables of rclone that encrypt the content of files. See L(with_encryption).
     """
 
     path: str
     settings: Mapping[str, Any] = dataclasses.field(default_factory=dict, repr=False)
+    encryption: Mapping[str, str] = dataclasses.field(default_factory=dict, repr=False)
+
+    def with_encryption(self, password: str, *, salt: str) -> BackupStorage:
+        """Return the same directory through the backend crypt. It appends .bin to the name of each file."""
+        variables = _rclone.build_crypt_environment(self._locate(""), password=password)
+        variables[_options.format_remote_variable("password2", remote=_rclone.ENCRYPTED_REMOTE)] = _options.obscure(
+            salt
+        )
+        return dataclasses.replace(self, encryption=variables)
 
     def validate(self) -> tuple[list[Problem], list[str]]:
         """Return the mistakes in the path and the settings, and warnings. The storage is not contacted."""
@@ -72,7 +84,7 @@ class BackupStorage:
         problems = _options.check_settings(settings, path=self.path, backends=backends, environment=environment)
         if problems:
             return problems, []
-        return [], list(_options.find_warnings(settings, backends=backends, environment=environment))
+        return [], list(_options.find_warnings(settings, backends=backends))
 
     def list_files(self) -> list[str]:
         """Return the names of the files that control nodes have written, sorted."""
@@ -88,7 +100,7 @@ class BackupStorage:
     def list_member_files(self) -> dict[str, float]:
         """Return the files that members have uploaded, each with its time. With S3, the server has set that time."""
         options = ("--recursive", "--max-depth=2", "--files-only", "--no-mimetype", "--use-server-modtime")
-        entries = json.loads(self._run("lsjson", *options, self._locate(MEMBERS_DIRECTORY)))
+        entries = json.loads(self._run("lsjson", *options, self._locate(f"{MEMBERS_DIRECTORY}/")))
         return {f"{MEMBERS_DIRECTORY}/{entry['Path']}": _parse_time(entry.get("ModTime", "")) for entry in entries}
 
     def read(self, name: str) -> bytes:
@@ -97,7 +109,7 @@ class BackupStorage:
     def read_directory(self, directory: str) -> dict[str, bytes]:
         """Return the content of all files of a directory, by name. This is faster than reading them one by one."""
         with tempfile.TemporaryDirectory() as copy:
-            self._run("copy", "--max-depth=1", f"--exclude=*{PARTIAL_SUFFIX}", self._locate(directory), copy)
+            self._run("copy", "--max-depth=1", f"--exclude=*{PARTIAL_SUFFIX}", self._locate(f"{directory}/"), copy)
             return {f"{directory}/{path.name}": path.read_bytes() for path in Path(copy).iterdir()}
 
     def download(self, name: str, path: Path) -> None:
@@ -132,12 +144,18 @@ class BackupStorage:
         self._run("deletefile", self._locate(name))
 
     def _locate(self, name: str) -> str:
-        """Return the path of a file for rclone. Settings define a remote with the name C(quorate)."""
+        """Return the path of a file for rclone. Settings define a remote with the name C(quorate).
+
+        End a directory with a slash. Otherwise rclone first asks whether it is a file, which a key may not be allowed.
+        """
+        if self.encryption:
+            return f"{_rclone.ENCRYPTED_REMOTE}:{name}"
         root = f"quorate:{self.path}" if self.settings else self.path
         return os.path.join(root, name)
 
     def _run(self, command: str, *arguments: str) -> bytes:
         environment = _rclone.build_environment(self.path, _options.normalize(self.settings))
+        environment.update(self.encryption)
         result = _rclone.run([command, "--quiet", "--ask-password=false", *LIMITS, *arguments], environment=environment)
         if result.returncode == EXIT_DIRECTORY_NOT_FOUND and command == "lsf":
             raise Unavailable(

@@ -86,9 +86,9 @@ class Backend:
         return f"RCLONE_{self.name}_{option}".upper()
 
 
-def format_remote_variable(option: str) -> str:
-    """Return the environment variable that sets an option only for the remote C(quorate)."""
-    return f"RCLONE_CONFIG_QUORATE_{option.upper()}"
+def format_remote_variable(option: str, *, remote: str = "quorate") -> str:
+    """Return the environment variable that sets an option only for one remote."""
+    return f"RCLONE_CONFIG_{remote}_{option}".upper()
 
 
 def find_backend(settings: Mapping[str, str], backends: Sequence[Backend]) -> Backend | None:
@@ -213,14 +213,9 @@ def _check_required_options(
     if backend.name == "sftp" and "host" not in given and "ssh" not in given:
         what = "host is missing or empty"
         yield Problem(place=SETTINGS, what=what, remedy="Set it to the name or address of the server")
-    if settings.get(KNOWN_HOSTS) == "" and KNOWN_HOSTS in backend.options and KNOWN_HOSTS not in given:
-        what = f"{KNOWN_HOSTS} is empty, so rclone would accept any server"
-        yield Problem(place=SETTINGS, what=what, remedy="Name the file, or write none")
 
 
-def find_warnings(
-    settings: Mapping[str, str], *, backends: Sequence[Backend], environment: Collection[str]
-) -> Iterator[str]:
+def find_warnings(settings: Mapping[str, str], *, backends: Sequence[Backend]) -> Iterator[str]:
     """Warn of doubtful settings. An unknown option is not an error, as another control node may have a newer rclone."""
     backend = find_backend(settings, backends)
     if backend is None:
@@ -231,12 +226,6 @@ def find_warnings(
         yield (
             f"This version of rclone ignores {names} in {SETTINGS}. "
             f"'rclone help backend {backend.name}' lists the options."
-        )
-    has_host_key_policy = any(_is_given(name, settings, backend, environment) for name in (KNOWN_HOSTS, "ssh"))
-    if backend.name == "sftp" and not has_host_key_policy:
-        yield (
-            "rclone accepts any host key of the SFTP server. "
-            f"Set {KNOWN_HOSTS} in {SETTINGS} to a file such as ~/.ssh/known_hosts, or to none."
         )
 
 

@@ -36,11 +36,19 @@ DEFAULT_ENVIRONMENT = {
     "RCLONE_GCS_NO_CHECK_BUCKET": "true",
     "RCLONE_OOS_NO_CHECK_BUCKET": "true",
     "RCLONE_AZUREBLOB_NO_CHECK_CONTAINER": "true",
+    # Otherwise rclone reads each upload back by its version, which needs the right s3:GetObjectVersion.
+    "RCLONE_S3_NO_HEAD": "true",
     # Otherwise rclone tries commands on the server, and writes what it finds to rclone.conf. Each upload is read back
     # anyway.
     "RCLONE_SFTP_SHELL_TYPE": "none",
     "RCLONE_SFTP_DISABLE_HASHCHECK": "true",
 }
+
+KNOWN_HOSTS = "~/.ssh/known_hosts"
+"""For an SFTP server whose settings name no such file. Without one, rclone accepts any server."""
+KNOWN_HOSTS_OF_MEMBER = "/root/.ssh/known_hosts"
+
+ENCRYPTED_REMOTE = "quorate_crypt"
 
 
 class StorageError(Exception):
@@ -115,15 +123,18 @@ def _query(*arguments: str) -> bytes:
 
 def build_environment(path: str, settings: Mapping[str, str]) -> dict[str, str]:
     """Return the environment for rclone. It has the settings, because every user of the machine can read arguments."""
-    options = _select_given_options(settings)
     environment = {**DEFAULT_ENVIRONMENT, **_get_general_variables(), **_get_allowed_rclone_variables()}
+    known_hosts = _get_user_option(environment, "quorate", _options.KNOWN_HOSTS) or KNOWN_HOSTS
+    options = _select_given_options(settings, known_hosts=known_hosts)
 
     # With this variable, rclone 1.60 of Debian 12 fails for every bucket.
     ca_bundle = environment.pop("AWS_CA_BUNDLE", "")
     may_be_s3 = options.get("type", "s3") == "s3"
     if ca_bundle and may_be_s3:
         environment.setdefault("RCLONE_CA_CERT", ca_bundle)
-    if not _needs_config_file(path, options):
+    if _needs_config_file(path, options):
+        environment.update(_require_known_hosts(path, environment))
+    else:
         environment["RCLONE_CONFIG"] = os.devnull
 
     if not may_be_s3:
@@ -143,15 +154,58 @@ def build_environment(path: str, settings: Mapping[str, str]) -> dict[str, str]:
 
 def build_host_environment(settings: Mapping[str, str]) -> dict[str, str]:
     """Return the variables for the rclone of a host. Nothing of the environment of the user is among them."""
-    options = _select_given_options(settings)
+    options = _select_given_options(settings, known_hosts=KNOWN_HOSTS_OF_MEMBER)
     if options.get("type") != "s3":
         options.update(_obscure_passwords(options))
     variables = {_options.format_remote_variable(name): value for name, value in options.items()}
     return {**DEFAULT_ENVIRONMENT, "RCLONE_CONFIG": os.devnull, **variables}
 
 
-def _select_given_options(settings: Mapping[str, str]) -> dict[str, str]:
+def build_crypt_environment(directory: str, *, password: str) -> dict[str, str]:
+    """Return the variables that define ENCRYPTED_REMOTE, which encrypts the content of the files in a directory."""
+    options = {
+        "type": "crypt",
+        "remote": directory,
+        "filename_encryption": "off",
+        "password": _options.obscure(password),
+    }
+    return {_options.format_remote_variable(name, remote=ENCRYPTED_REMOTE): value for name, value in options.items()}
+
+
+def _require_known_hosts(path: str, environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables that give KNOWN_HOSTS to each SFTP remote of the user that names no such file."""
+    result = run(["config", "dump", "--ask-password=false"], environment=environment)
+    if result.returncode:
+        raise Unavailable("'rclone config dump' cannot read rclone.conf. If it is encrypted, set RCLONE_CONFIG_PASS.")
+    remotes = json.loads(result.stdout)
+    for variable, value in environment.items():
+        if match := re.fullmatch(r"RCLONE_CONFIG_(.+)_TYPE", variable):
+            remotes.setdefault(match[1], {})["type"] = value
+
+    variables = {}
+    for remote, options in remotes.items():
+        has_policy = any(
+            options.get(name) or _get_user_option(environment, remote, name) for name in (_options.KNOWN_HOSTS, "ssh")
+        )
+        if options.get("type") == "sftp" and not has_policy:
+            variables[_options.format_remote_variable(_options.KNOWN_HOSTS, remote=remote)] = KNOWN_HOSTS
+    if path.startswith(":sftp"):
+        # A connection string has no name. Its own options win over this one.
+        variable = "RCLONE_SFTP_KNOWN_HOSTS_FILE"
+        variables[variable] = environment.get(variable) or KNOWN_HOSTS
+    return variables
+
+
+def _get_user_option(environment: Mapping[str, str], remote: str, name: str) -> str:
+    """Return what the variables of the user set for an option of an SFTP remote."""
+    for_all_remotes = environment.get(f"RCLONE_SFTP_{name.upper()}", "")
+    return environment.get(_options.format_remote_variable(name, remote=remote)) or for_all_remotes
+
+
+def _select_given_options(settings: Mapping[str, str], *, known_hosts: str) -> dict[str, str]:
     options = {name: value for name, value in settings.items() if value}
+    if options.get("type") == "sftp" and "ssh" not in options:
+        options.setdefault(_options.KNOWN_HOSTS, known_hosts)
     if options.get(_options.KNOWN_HOSTS) == "none":
         del options[_options.KNOWN_HOSTS]
     return options
@@ -177,7 +231,8 @@ def _get_general_variables() -> dict[str, str]:
 
 def _get_allowed_rclone_variables() -> dict[str, str]:
     """Return the variables of the user that have credentials or remotes, or say how to reach them."""
-    names = [name for name in os.environ if name.startswith("RCLONE_")]
+    # Those of the backend crypt would also change how snapshots are encrypted, or turn that off.
+    names = [name for name in os.environ if name.startswith("RCLONE_") and not name.startswith("RCLONE_CRYPT_")]
     allowed = {name for name in names if CONNECTION_VARIABLE.fullmatch(name)}
     # Listing the backends starts rclone, so do it only if a variable is left.
     if not allowed.issuperset(names):

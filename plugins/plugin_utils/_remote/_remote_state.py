@@ -9,18 +9,27 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote, Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _options, _state, _uploads
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import (
+    _client,
+    _options,
+    _snapshots,
+    _state,
+    _uploads,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _ca_check, _reader
 
-SNAPSHOTS = "snapshots/"
 MAX_MISDATED = 3
+IGNORED = (
+    "{file} in {remote} does not count as a backup, because no key in pki has encrypted it under this name. "
+    "If a control node with an earlier version of this collection has sent it, update that one. "
+    "Otherwise somebody else can write there: see docs/backup.md#the-key-of-the-bucket-has-leaked."
+)
 UNUSED = (
     "cluster_remote_settings has no effect without cluster_remote, such as BUCKET/production. "
     "This run sends no keys and no backups."
@@ -37,12 +46,6 @@ class FetchResult(NamedTuple):
     remote: Remote
     warnings: list[str]
     problems: list[Problem]
-
-
-def select_snapshots(paths: list[str]) -> list[str]:
-    """Return the names of the snapshots among the sorted files of the backup storage, the oldest first."""
-    names = [path.removeprefix(SNAPSHOTS) for path in paths if path.startswith(SNAPSHOTS)]
-    return [name for name in names if _snapshot_plan.SNAPSHOT_NAME.fullmatch(name)]
 
 
 def build_state(topology: Topology, arguments: Mapping[str, Any]) -> _state.State:
@@ -94,7 +97,13 @@ def fetch(read: _reader.ParsedInventory, *, directory: str, other_passphrases: S
         remote["uploads"] = {}
     try:
         return _validate_and_fetch(state, remote, directory=directory, member_settings=member_settings)
-    except (_archive.ArchiveError, _client.StorageError, _local.LocalError, OSError) as error:
+    except (
+        _archive.ArchiveError,
+        _authority.AuthorityError,
+        _client.StorageError,
+        _local.LocalError,
+        OSError,
+    ) as error:
         remedy = "Correct this and run again, or leave the backup storage out of one run with -e cluster_remote=none"
         problem = Problem(place="cluster_remote", what=str(error).rstrip("."), remedy=remedy)
         return FetchResult({}, warnings=[], problems=[problem])
@@ -123,18 +132,28 @@ def _validate_and_fetch(
         remote["problem"] = str(error)
         warnings = [f"{error} The run goes on with the CAs and records in {directory}."]
     else:
-        remote["snapshot"] = max(select_snapshots(names), default="")
-        warnings = settings_warnings + fetch_warnings
+        store = _snapshots.SnapshotStore(state.storage, state.read_snapshot_keys())
+        warnings = settings_warnings + fetch_warnings + _read_latest(store, names, remote)
         if member_settings:
-            warnings += _read_uploads(state.storage, remote)
+            warnings += _read_uploads(store, remote)
     remote["has_newer_keys"] = state.is_older()
     return FetchResult(remote, warnings, problems=[])
 
 
-def _read_uploads(storage: _client.BackupStorage, remote: Remote) -> list[str]:
+def _read_latest(store: _snapshots.SnapshotStore, files: list[str], remote: Remote) -> list[str]:
+    """Complete C(remote) with the latest snapshot of the playbook backup, and return warnings."""
+    latest = _snapshots.find_latest(_snapshots.identify(files, store.generations))
+    if latest is None:
+        return []
+    remote["snapshot"] = latest.base_name
+    ignored = _snapshots.find_ignored(files, latest=latest)
+    return [IGNORED.format(file=ignored[-1], remote=store.storage.path)] if ignored else []
+
+
+def _read_uploads(store: _snapshots.SnapshotStore, remote: Remote) -> list[str]:
     """Complete C(remote) with the uploads of the members, and return warnings. Their files never stop a run."""
     try:
-        uploads = _uploads.list_uploads(storage)
+        uploads = _uploads.list_uploads(store)
     except _client.StorageError as error:
         return [f"The uploads of the members cannot be listed. {error}"]
     remote["uploads"] = _uploads.find_newest_files(uploads)

@@ -23,7 +23,13 @@ from typing import Any, TypedDict, cast
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _passphrases, _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _archive,
+    _authority,
+    _passphrases,
+    _snapshot_keys,
+    _vault,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files as _records
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state_plan
@@ -164,6 +170,9 @@ class State:
         history = self._read_history(self._list_storage())
         return _state_plan.extract_pki(history.current.files)
 
+    def read_snapshot_keys(self) -> list[_snapshot_keys.SnapshotKeys]:
+        return _snapshot_keys.read(str(self.pki), *self.other_passphrases, self.pki_passphrase)
+
     def fetch(self) -> tuple[list[str], list[str]]:
         """Take what others have changed from the newest archive. Return the files of the storage, and warnings."""
         _git.ignore(self.directory, f"{BASE_FILE}*")
@@ -261,6 +270,7 @@ class State:
         if may_take_keys and (self.older_keys or self.is_older()):
             self._take_missing_ca_keys(history)
         is_older, warnings = self._update_keys(names, history, may_take_keys=may_take_keys)
+        self._merge_snapshot_keys(history)
         records = {name: _local.decode_text(stored_files[name]) for name in _revision.SUBJECTS if name in stored_files}
         update = _records.update(str(self.directory), records, source=self.storage.path)
         warnings.extend(update.warnings)
@@ -298,6 +308,26 @@ class State:
         for name, content in _state_plan.find_missing_ca_keys(self._read_local_files(), history).items():
             _local.write_private(str(self.pki / name), content)
 
+    def _merge_snapshot_keys(self, history: History) -> None:
+        """Add the stored keys of snapshots to a pki that lacks some. So the newest archive always has all of them."""
+        path = str(self.pki / _authority.SNAPSHOT_KEYS)
+        content = _state_plan.extract_pki(history.current.files).get(_authority.SNAPSHOT_KEYS)
+        if content is None or content == _local.read(path):
+            return
+        place = f"{_authority.SNAPSHOT_KEYS} of {history.current.name} in {self.storage.path}"
+        try:
+            local = set(self.read_snapshot_keys())
+            stored = set(_snapshot_keys.parse(content, [*self.other_passphrases, self.pki_passphrase], place=place))
+        except _authority.AuthorityError as error:
+            raise StorageError(str(error)) from error
+        if stored <= local:
+            return
+        _local.make_private_directory(os.path.dirname(path))
+        if local <= stored:
+            _local.write_private(path, content)
+        else:
+            _snapshot_keys.write(str(self.pki), local | stored, self.pki_passphrase)
+
     def _update_keys(self, names: list[str], history: History, *, may_take_keys: bool) -> tuple[bool, list[str]]:
         """Keep or replace pki. Return whether it is now older than the storage on purpose, and warnings."""
         local_files = self._read_local_files()
@@ -324,6 +354,8 @@ class State:
             wants_older=self.older_keys or continues_restore or has_doubtful_keys,
             has_returned=has_returned,
         )
+        if decision == "conflict" and _state_plan.differs_only_in_snapshot_keys(local_files, history.current.files):
+            decision = "keep"
         if base.get("is_replacing") and stored_digest:
             decision = "take"
 

@@ -114,6 +114,12 @@ def hash_pki(files: Files) -> str | None:
     return hash_parts(files).get(PKI)
 
 
+def differs_only_in_snapshot_keys(local_files: Files, stored_files: Files) -> bool:
+    """Return whether two copies of pki are equal but for these keys, which are merged and so cause no conflict."""
+    blank = {_authority.SNAPSHOT_KEYS: b""}
+    return extract_pki(local_files) | blank == extract_pki(stored_files) | blank
+
+
 def build_history(archives: Iterable[Archive], pki_passphrase: str) -> History:
     """Go through the archives from the oldest to the newest. One with a seal stands for all before it."""
     history = History()

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the snapshots that etcd members upload to the backup storage themselves.
 
-Whoever has the key of the members chooses the names and the content of these files. So nothing here is trusted.
+Root on any member chooses the names and the content of these files. So nothing here is trusted.
 """
 
 from __future__ import annotations
@@ -19,7 +19,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _timesta
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_NAME
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _options, _rclone, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import (
+    _client,
+    _options,
+    _rclone,
+    _snapshots,
+    _state,
+)
 
 NAME = re.compile(rf"{_client.MEMBERS_DIRECTORY}/(?P<member>\w[\w.-]*)/(?P<file>{SNAPSHOT_NAME.pattern})", re.ASCII)
 
@@ -46,8 +52,12 @@ class Upload:
         return f"{_client.MEMBERS_DIRECTORY}/{self.member}/{self.file}"
 
 
-def list_uploads(storage: _client.BackupStorage) -> list[Upload]:
-    return parse_uploads(storage.list_member_files(), now=time.time())
+def list_uploads(store: _snapshots.SnapshotStore) -> list[Upload]:
+    """Return the trusted snapshots of the members, the oldest first."""
+    times = store.storage.list_member_files()
+    snapshots = _snapshots.identify(times, store.generations)
+    trusted_times = {snapshot.name: times[snapshot.file] for snapshot in snapshots if snapshot.is_trusted}
+    return parse_uploads(trusted_times, now=time.time())
 
 
 def parse_uploads(upload_times: Mapping[str, float], *, now: float) -> list[Upload]:
@@ -79,7 +89,7 @@ def find_newer_upload(remote: Remote) -> str:
 
 
 def describe_origin(name: str) -> str:
-    return f"{name} is an upload of a member. Whoever has the key of the members could have written it."
+    return f"{name} is an upload of a member. Root on any member could have written it."
 
 
 def check_settings(member_settings: Mapping[str, Any], storage: _client.BackupStorage) -> list[Problem]:
@@ -116,13 +126,23 @@ def can_read_archives(member_settings: Mapping[str, Any], storage: _client.Backu
 
 
 def build_config(
-    member_settings: Mapping[str, Any], *, path: str, member: str, keep: int, proxy: Mapping[str, str]
+    member_settings: Mapping[str, Any], *, path: str, member: str, key: str, keep: int, proxy: Mapping[str, str]
 ) -> dict[str, Any]:
-    """Return the configuration of roles/etcd/files/upload_snapshot.py. C(proxy) has environment variables."""
+    """Return the configuration of roles/etcd/files/upload_snapshot.py.
+
+    C(key) encrypts the snapshots of the members. C(proxy) has environment variables.
+    """
     settings = _options.normalize(member_settings)
+    directory = f"{_client.MEMBERS_DIRECTORY}/{member}/"
+    destination = f"quorate:{path.rstrip('/')}/{directory}"
     config: dict[str, Any] = {
-        "destination": f"quorate:{path.rstrip('/')}/{_client.MEMBERS_DIRECTORY}/{member}",
-        "environment": _rclone.build_host_environment(settings),
+        "destination": destination,
+        "directory": directory,
+        "environment": {
+            **_rclone.build_host_environment(settings),
+            **_rclone.build_crypt_environment(destination, password=key),
+        },
+        "key": key,
         "keep": keep,
         "secrets": sorted(_select_secrets(settings).values()),
     }

@@ -65,7 +65,7 @@ argument_specs:
           - The options of the rclone backend, with its C(type).
           - Without them, O(cluster_remote) is an absolute path, or C(NAME:PATH) of your own C(rclone.conf).
           - Passwords may be plain or obscured. If a login with a plain one fails, use the output of C(rclone obscure).
-          - For SFTP, C(known_hosts_file) needs all types of the host key, as C(ssh-keyscan) prints them.
+          - For SFTP, C(known_hosts_file) is C(~/.ssh/known_hosts) by default. It needs all types of the host key, as C(ssh-keyscan) prints them.
           - Environment variables of rclone apply only to credentials, remotes, TLS and the network, and these settings win over them.
         type: dict
         no_log: true

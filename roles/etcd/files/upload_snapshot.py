@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Upload the newest snapshot of this member with rclone, and delete its oldest uploads. etcd-upload.timer starts it.
+"""Encrypt and upload the newest snapshot of this member, and delete its oldest uploads. etcd-upload.timer starts it.
 
 Nothing waits on the disk for an upload: after an outage of the storage, only the newest snapshot is sent.
 
@@ -11,7 +11,9 @@ usage: upload_snapshot.py DIRECTORY CONFIG
 from __future__ import annotations
 
 import contextlib
+import hmac
 import json
+import math
 import os
 import re
 import subprocess
@@ -21,6 +23,12 @@ from collections.abc import Iterable
 from typing import Any
 
 NAME = re.compile(r"\d{8}T\d{6}Z\.db")
+UPLOAD_NAME = re.compile(rf"({NAME.pattern})(\.[0-9a-f]+\.bin)?")
+TAG_LENGTH = 32
+# The format of the backend crypt of rclone.
+HEADER_BYTES = 32
+BLOCK_BYTES = 64 * 1024
+BLOCK_OVERHEAD_BYTES = 16
 # By default, rclone tries a storage that is down for many minutes.
 LIMITS = ("--contimeout=10s", "--timeout=60s", "--retries=2", "--low-level-retries=2")
 EXIT_DIRECTORY_NOT_FOUND = 3
@@ -34,7 +42,7 @@ quorate_etcd_upload_time_seconds {:.0f}
 
 
 class UploadError(Exception):
-    """rclone has failed."""
+    """The snapshot cannot be uploaded. The message says why."""
 
 
 def select_snapshots(names: Iterable[str]) -> list[str]:
@@ -89,6 +97,33 @@ def connect(config: dict[str, Any]) -> tuple[dict[str, Any], dict[str, int]]:
         raise UploadError(f"{direct_failure}\nWith container_runtime_proxy: {error}") from None
 
 
+def compute_encrypted_size(size: int) -> int:
+    return HEADER_BYTES + size + BLOCK_OVERHEAD_BYTES * math.ceil(size / BLOCK_BYTES)
+
+
+def send(config: dict[str, Any], path: str, sizes: dict[str, int]) -> None:
+    """Encrypt and upload a snapshot, unless the storage has it. The tag and the salt bind the file to its name."""
+    file = os.path.basename(path)
+    name = config["directory"] + file
+    tag = hmac.new(config["key"].encode(), name.encode(), "sha256").hexdigest()[:TAG_LENGTH]
+    # With some backends, an interrupted upload leaves a part of the file.
+    if sizes.get(f"{file}.{tag}.bin") == compute_encrypted_size(os.path.getsize(path)):
+        return
+    salt = run_rclone(config, "obscure", name).strip()
+    salted = {**config, "environment": {**config["environment"], "RCLONE_CONFIG_QUORATE_CRYPT_PASSWORD2": salt}}
+    # Do not ask for the missing file. Some servers answer 403, because the key may not list the whole bucket.
+    run_rclone(salted, "copyto", "--no-check-dest", path, f"quorate_crypt:{file}.{tag}")
+    sys.stdout.write(f"{path} is uploaded.\n")
+
+
+def delete_expired(config: dict[str, Any], files: Iterable[str], *, newest: str) -> None:
+    snapshots = {match[0]: match[1] for match in map(UPLOAD_NAME.fullmatch, files) if match}
+    expired = select_snapshots({*snapshots.values(), newest})[: -config["keep"]] if config["keep"] else []
+    for file, snapshot in snapshots.items():
+        if snapshot in expired and snapshot != newest:
+            run_rclone(config, "deletefile", config["destination"] + file)
+
+
 def write_metrics(saved_at: float) -> None:
     """An alert reports a missing or old file, so a failure here does not stop the upload."""
     partial = f"{METRICS_FILE}.new"
@@ -101,7 +136,8 @@ def write_metrics(saved_at: float) -> None:
 
 def upload(directory: str, config: dict[str, Any]) -> None:
     """Delete old uploads only once the storage has the newest snapshot."""
-    destination = config["destination"]
+    if not config["key"]:
+        raise UploadError("This member has no key that encrypts snapshots. Run the playbook site.")
     # First, so that a wrong key shows before there is a snapshot.
     config, sizes = connect(config)
     snapshots = select_snapshots(os.listdir(directory)) if os.path.isdir(directory) else []
@@ -110,17 +146,9 @@ def upload(directory: str, config: dict[str, Any]) -> None:
 
     newest = snapshots[-1]
     path = os.path.join(directory, newest)
-    # With some backends, an interrupted upload leaves a part of the file.
-    if sizes.get(newest) != os.path.getsize(path):
-        # Do not ask for the missing file. Some servers answer 403, because the key may not list the whole bucket.
-        run_rclone(config, "copyto", "--no-check-dest", path, f"{destination}/{newest}")
-        sys.stdout.write(f"{path} is uploaded.\n")
+    send(config, path, sizes)
     write_metrics(os.path.getmtime(path))
-
-    expired = select_snapshots({*sizes, newest})[: -config["keep"]] if config["keep"] else []
-    for name in expired:
-        if name != newest:
-            run_rclone(config, "deletefile", f"{destination}/{name}")
+    delete_expired(config, sizes, newest=newest)
 
 
 def main() -> int:

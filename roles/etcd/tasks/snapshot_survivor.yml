@@ -8,6 +8,8 @@
 - name: Save a snapshot from the member with the newest data
   quorate.kubernetes.etcd_survivors:
     snapshot_directory: "{{ etcd_snapshot_destination }}"
+    pki_directory: "{{ __etcd_pki_directory }}"
+    pki_passphrase: "{{ pki_passphrase | default('') }}"
     remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
     keep: "{{ etcd_snapshot_destination_keep }}"
     state: saved

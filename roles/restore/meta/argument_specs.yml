@@ -46,6 +46,7 @@ argument_specs:
         description:
           - SHA-256 that the snapshot must have, as the preview prints it. Set it for one run only, as an extra variable.
           - If it is empty, the run compares the snapshot with a preview of the last 24 hours in the same cluster directory, if there is one.
+          - A plain snapshot of a backup storage that has encrypted ones needs it, also for C(restore_objects).
         type: str
         default: ''
       restore_older_keys:

@@ -3,6 +3,8 @@
   quorate.kubernetes.etcd_survivors:
     members: "{{ __restore_members }}"
     snapshot_directory: "{{ __restore_snapshots }}"
+    pki_directory: "{{ __restore_pki_directory }}"
+    pki_passphrase: "{{ pki_passphrase | default('') }}"
     remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
     state: "{{ 'saved' if __restore_saves else 'chosen' }}"
   # One choice for all members.

@@ -17,6 +17,7 @@
     pki_directory: "{{ __restore_objects_pki_directory }}"
     pki_passphrase: "{{ pki_passphrase | default('') }}"
     remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
+    sha256: "{{ restore_sha256 | default('') }}"
     skip_unreadable: "{{ restore_objects_skip_unreadable }}"
     snapshot: "{{ restore_snapshot | default('latest', true) }}"
     snapshot_directory: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots', true) }}"

@@ -15,6 +15,7 @@ argument_specs:
         description:
           - What to rotate, as a list or separated by commas. Set it for one run only, as an extra variable.
           - For C(rotate_ca) C(kubernetes), C(etcd), C(front_proxy) and C(pools). For C(rotate_keys) C(service_account) and C(encryption).
+          - C(encryption) includes the keys of the snapshots in the backup storage.
           - By default all of them.
           - C(rotate_keys) also takes C(pool_tokens), the key of the pool tokens. Each pool then needs new user data.
           - An empty value is refused.

@@ -2,26 +2,29 @@
 
 from __future__ import annotations
 
-import json
 import re
 import subprocess
+import tempfile
+from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _uploads
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _snapshot_keys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _snapshots, _uploads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import BackupStorage, StorageError
 from tests.cluster.registry import ADDRESS as MACHINE
 from tests.cluster.ssh import pipe_file
 from tests.integration.etcd.harness import NEWER, binaries
+from tests.manual.bucket import PATH, read_member_policy
 from tests.manual.reader import blocks
 from tests.s3_server import create_key, s3_server
 
-from .harness import ADDRESS, HOST_FACTS, ROOT
+from .harness import ADDRESS, HOST_FACTS
 
 pytestmark = pytest.mark.long
 
-PATH = "backups/production"
+KEYS = _snapshot_keys.SnapshotKeys("20250101T000000Z", "a" * 64, "b" * 64)
 ARCHIVE = "state/000001-20270101T000000Z-abcd.vault"
 SNAPSHOTS = "/var/lib/quorate/snapshots"
 START_ETCD = """
@@ -31,11 +34,6 @@ cp operator.crt ca.crt
 systemd-run --unit=etcd --service-type=notify /opt/etcd/etcd --data-dir=/var/lib/etcd --cert-file=$PWD/ca.crt \
     --key-file=$PWD/operator.key --listen-client-urls=https://127.0.0.1:2379 --advertise-client-urls=https://127.0.0.1:2379
 """
-
-
-def read_policy():
-    page = (ROOT / "docs/backup.md").read_text(encoding="utf-8")
-    return json.loads(re.search(r"```json\n(.*?)```", page, re.DOTALL)[1].replace("example-backups", "backups"))
 
 
 def configure(host, settings, *, is_on=True, schedule="2099-01-01", options=("--diff", "-vvv")):
@@ -52,11 +50,14 @@ def configure(host, settings, *, is_on=True, schedule="2099-01-01", options=("--
         "etcd_snapshot_schedule": schedule,
     }
     role = {"name": "quorate.kubernetes.etcd", "tasks_from": "snapshot_timer"}
-    run = host.play(
-        HOST_FACTS, {"name": "Timers", "ansible.builtin.import_role": role, "vars": variables}, options=options
-    )
+    with tempfile.TemporaryDirectory() as pki:
+        Path(pki, "encryption").mkdir()
+        _snapshot_keys.write(pki, [KEYS], "")
+        task = {"name": "Timers", "ansible.builtin.import_role": role, "vars": {**variables, "pki_directory": pki}}
+        run = host.play(HOST_FACTS, task, options=options)
     assert run.code == 0, run.output
     assert settings["secret_access_key"] not in run.output
+    assert KEYS.members not in run.output
     return any(result.get("changed") for result in run.results)
 
 
@@ -72,7 +73,7 @@ def team(host, tmp_path_factory):  # noqa: ARG001 - its network has the address
 
 @pytest.fixture(scope="module")
 def key(team):
-    return {**team.settings, **create_key(team.settings, read_policy())}
+    return {**team.settings, **create_key(team.settings, read_member_policy())}
 
 
 @pytest.fixture(scope="module")
@@ -94,8 +95,12 @@ def save_and_upload(member):
     return member.ssh(f"ls {SNAPSHOTS}").split()[-1], member.unit("etcd-upload", "ActiveState")[0]
 
 
+def open_store(team):
+    return _snapshots.SnapshotStore(team, [KEYS])
+
+
 def list_files(team):
-    return [upload.file for upload in _uploads.list_uploads(team)]
+    return [upload.file for upload in _uploads.list_uploads(open_store(team))]
 
 
 def test_key_of_the_manual_reaches_only_the_uploads(team, key):
@@ -127,12 +132,14 @@ def request(key, method, path):
 def test_newest_snapshots_are_kept_and_a_future_name_pushes_none_out(member, team, key, tmp_path):
     assert not configure(member, key)
     member.ssh("systemctl start etcd-upload")
-    team.write("members/it1/20990101T000000Z.db", b"planted")
+    store = open_store(team)
+    (tmp_path / "planted").write_text("planted")
+    store.upload(tmp_path / "planted", "members/it1/20990101T000000Z.db")
     names, states = zip(*(save_and_upload(member) for _time in range(3)), strict=True)
     assert set(states) == {"inactive"}
     assert list_files(team) == [*names[1:], "20990101T000000Z.db"]
-    assert _uploads.find_newest_files(_uploads.list_uploads(team)) == {"it1": names[-1]}
-    team.download(f"members/it1/{names[-1]}", tmp_path / "latest.db")
+    assert _uploads.find_newest_files(_uploads.list_uploads(store)) == {"it1": names[-1]}
+    store.download(store.require(f"members/it1/{names[-1]}"), tmp_path / "latest.db")
     assert _snapshot_files.read_facts(tmp_path / "latest.db")["problem"] == ""
     assert team.list_files() == ["snapshots/20270101T000000Z.db", ARCHIVE]
 

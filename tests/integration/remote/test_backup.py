@@ -7,6 +7,7 @@ import shutil
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _vault
+from tests import stored_snapshots
 from tests.bench.played.cluster import Cluster
 
 PASSPHRASE = "only a test of passphrases"
@@ -29,7 +30,9 @@ def test_backup_saves_both_parts_or_fails(tmp_path):
     cluster.playbook("backup", "--limit=m1", '--extra-vars={"__backup_if_set_up": true}').ok()
     [archive], [snapshot] = saved.glob("*.pki.vault"), saved.glob("*.db")
     assert _archive.open_archive(archive.read_bytes(), PASSPHRASE) == _archive.read_directory(str(pki))
-    assert (store / "snapshots" / snapshot.name).read_bytes() == snapshot.read_bytes()
+    [stored] = (store / "snapshots").iterdir()
+    keys = stored_snapshots.find_keys((pki / "encryption/snapshots.txt").read_bytes())
+    assert stored_snapshots.decrypt(f"snapshots/{stored.name}", stored.read_bytes(), keys) == snapshot.read_bytes()
 
     # The mount point is empty. The snapshot must not go there without its keys.
     store.rename(tmp_path / "away")

@@ -1,4 +1,4 @@
-"""A snapshot that only the backup storage has is found by its name, with rclone."""
+"""A plain snapshot that only the backup storage has is found by its name, with rclone."""
 
 from __future__ import annotations
 
@@ -43,9 +43,10 @@ def test_recovery_compares_the_survivors_with_the_newest_upload(tmp_path, monkey
         (storage / name).parent.mkdir(parents=True)
         snapshots.write(storage / name, {"/a": b"1"}, first_revision=revision)
     remote = {"path": str(storage), "snapshot": OLDER, "uploads": {"m1": LOCAL}}
-    backups, _notes = etcd_survivors._read_backups(str(tmp_path / "local"), {"remote": remote}, settings={})
+    arguments = {"remote_settings": {}, "pki_directory": str(tmp_path / "pki"), "pki_passphrase": ""}
+    backups, _notes = etcd_survivors._read_backups(str(tmp_path / "local"), {"remote": remote}, arguments)
     assert {backup.name: backup.revision for backup in backups} == {f"snapshots/{OLDER}": 5, upload: 9}
 
     missing = {**remote, "uploads": {"m2": LOCAL}}
-    backups, notes = etcd_survivors._read_backups(str(tmp_path / "local"), {"remote": missing}, settings={})
+    backups, notes = etcd_survivors._read_backups(str(tmp_path / "local"), {"remote": missing}, arguments)
     assert ([backup.revision for backup in backups], "not compared" in notes[0]) == ([5], True)

@@ -15,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _value_checks
 from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
+from tests.manual.bucket import read_team_policy
 from tests.s3_server import create_key, s3_server
 
 PASSWORD = "correct-horse-battery-staple"  # it could be Base64, as an obscured one is
@@ -84,7 +85,6 @@ def assert_works(remote):
         (f":sftp,host=127.0.0.1,pass={PASSWORD}:/p", {}, "has a key or a password"),
         ("/p", {**SFTP, "password": PASSWORD}, "Rename it to pass"),
         ("/p", {**SFTP, "host": ""}, "host is missing"),
-        ("/p", {**SFTP, "known_hosts_file": None}, "would accept any server"),
         ("/p", {**without(SFTP, "known_hosts_file"), "known_hosts": "file"}, "Rename it to known_hosts_file"),
     ],
 )
@@ -103,7 +103,7 @@ def test_mistake_is_named_before_any_request(path, settings, message):
         (":sftp,host=127.0.0.1,key_file=/key:/p", {}, None),
         ("b/p", {**S3, "option_of_a_later_version": 1}, "ignores option_of_a_later_version"),
         ("b/p", {**S3, "bucket": "b"}, "ignores bucket"),
-        ("/p", without(SFTP, "known_hosts_file"), "accepts any host key"),
+        ("/p", without(SFTP, "known_hosts_file"), None),
     ],
 )
 def test_settings_that_work_are_not_refused(path, settings, warning):
@@ -252,23 +252,54 @@ def test_sftp_with_one_known_host_key(sftp, tmp_path):
         BackupStorage("/", {**settings, "known_hosts_file": str(tmp_path / "outdated")}).list_files()
 
 
-def key_for_one_folder(settings):
-    """A temporary key with the rights that the documentation lists."""
-    statements = [
-        {"Effect": "Allow", "Action": ["s3:ListBucket"], "Resource": ["arn:aws:s3:::backups"]},
-        {
-            "Effect": "Allow",
-            "Action": ["s3:GetObject", "s3:PutObject", "s3:DeleteObject"],
-            "Resource": ["arn:aws:s3:::backups/production/*"],
-        },
-    ]
-    return create_key(settings, {"Version": "2012-10-17", "Statement": statements})
+@pytest.mark.usefixtures("each_rclone")
+@pytest.mark.parametrize("source", ["settings", "rclone.conf", "wrapped", "variables", "connection string"])
+def test_sftp_server_with_an_unknown_host_key_is_refused(sftp, config, tmp_path, monkeypatch, source):
+    folder, settings = sftp
+    options = {"host": "127.0.0.1", "port": settings["port"], "user": "anna", "key_file": folder / "ed25519"}
+    remotes = {
+        "settings": BackupStorage("/", without(settings, "known_hosts_file")),
+        "rclone.conf": BackupStorage("my-backups:/"),
+        "wrapped": BackupStorage("", {"type": "alias", "remote": "my-backups:/"}),
+        "variables": BackupStorage("mine:/"),
+        "connection string": BackupStorage(
+            ":sftp," + ",".join(f"{name}={value}" for name, value in options.items()) + ":/"
+        ),
+    }
+    config.write_text("[my-backups]\ntype = sftp\n" + "".join(f"{name} = {value}\n" for name, value in options.items()))
+    for name, value in {"type": "sftp", **options}.items():
+        monkeypatch.setenv(f"RCLONE_CONFIG_MINE_{name.upper()}", str(value))
+    monkeypatch.setenv("HOME", str(tmp_path))
+    with pytest.raises(StorageError, match="Add the host keys"):
+        remotes[source].list_files()
+    (tmp_path / ".ssh").mkdir()
+    (tmp_path / ".ssh/known_hosts").touch()
+    with pytest.raises(StorageError, match="key is unknown"):
+        remotes[source].list_files()
+    shutil.copy(folder / "all", tmp_path / ".ssh/known_hosts")
+    assert remotes[source].list_files() == []
+
+
+@pytest.mark.usefixtures("each_rclone")
+def test_member_refuses_an_unknown_sftp_server(sftp):
+    _folder, settings = sftp
+
+    def list_as_member(member_settings):
+        environment = {
+            "PATH": os.environ["PATH"],
+            **_rclone.build_host_environment(_options.normalize(member_settings)),
+        }
+        return _rclone.run(["lsf", "--low-level-retries=1", "quorate:/"], environment=environment)
+
+    refused = list_as_member(without(settings, "known_hosts_file"))
+    assert re.search(rb"known_hosts|key is unknown", refused.stderr)
+    assert (refused.returncode != 0, list_as_member(settings).returncode) == (True, 0)
 
 
 @pytest.mark.long
 def test_key_that_may_only_use_its_folder(tmp_path, monkeypatch):
     with s3_server(tmp_path) as server:
-        key = key_for_one_folder(server)
+        key = create_key(server, read_team_policy())
         with pytest.raises(StorageError, match="AccessDenied"):
             BackupStorage("backups/production", {**server, **key, "no_check_bucket": False}).write("state/one", b"")
         from_vault = {name: f"{value}\n" for name, value in key.items()}

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import dataclasses
-import hashlib
 import json
 import os
 import shutil
@@ -12,12 +11,13 @@ import subprocess
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import LEAVING, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _snapshot_keys
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import StorageError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _value_checks
 from tests.bench.played.cluster import ROOT, Cluster
+from tests.stored_snapshots import get_name
 
 PASSPHRASE = "only a test of passphrases"
 OWNER = {"name": "kubernetes", "masters": ["192.0.2.1", "192.0.2.2"]}
@@ -192,25 +192,24 @@ def test_remote_that_lists_but_returns_nothing_counts_as_down(anna, tmp_path, mo
     assert anna.is_known()
 
 
-def test_snapshots_are_kept_and_the_latest_comes_back(store, tmp_path):
+def test_snapshots_are_kept_until_a_new_one_is_stored(store, tmp_path):
     names = [f"2026010{day}T000000Z.db" for day in (1, 2, 3)]
     (store / "snapshots").mkdir()
     for name in (*names[:2], "notes.txt"):
         (store / "snapshots" / name).write_text("older")
-    data = os.urandom(2**23)
-    (new := tmp_path / names[2]).write_bytes(data + hashlib.sha256(data).digest())
+    (pki := tmp_path / "pki/encryption").mkdir(parents=True)
+    _snapshot_keys.add_generation(str(pki.parent), "")
+    (new := tmp_path / names[2]).write_bytes(os.urandom(2**23))
+    arguments = {"path": str(new), "pki_directory": str(pki.parent), "keep": 2}
     before = sorted(store.rglob("*"))
-    assert "changed=1" in snapshot_task(store, "--check", path=str(new), keep=2).stdout
+    assert "changed=1" in snapshot_task(store, "--check", **arguments).stdout
     # As if the disk were full.
-    full = snapshot_task(store, prefix=("prlimit", f"--fsize={2**22}"), path=str(new), keep=2)
+    full = snapshot_task(store, prefix=("prlimit", f"--fsize={2**22}"), **arguments)
     assert "is only on the control node" in full.stdout
-    assert "is damaged" in snapshot_task(store, path=str(tmp_path / "back"), state="fetched").stdout
     assert sorted(store.rglob("*")) == before
-    assert snapshot_task(store, path=str(new), keep=2).returncode == 0
-    assert sorted(os.listdir(store / "snapshots")) == [*names[1:], "notes.txt"]
-    assert snapshot_task(store, path=str(tmp_path / "back"), state="fetched").returncode == 0
-    assert sorted(os.listdir(tmp_path / "back")) == [".gitignore", new.name]
-    assert (tmp_path / "back" / new.name).read_bytes() == new.read_bytes()
+    assert snapshot_task(store, **arguments).returncode == 0
+    assert sorted(map(get_name, os.listdir(store / "snapshots"))) == [*names[1:], "notes.txt"]
+    assert "changed=0" in snapshot_task(store, **arguments).stdout
 
 
 @pytest.mark.long

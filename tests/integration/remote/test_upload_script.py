@@ -1,4 +1,4 @@
-"""The script of the unit etcd-upload with rclone and MinIO, behind a proxy that answers as Ceph does."""
+"""The script of the unit etcd-upload with rclone, MinIO and the bucket of the manual. A proxy answers as Ceph does."""
 
 from __future__ import annotations
 
@@ -14,17 +14,21 @@ import urllib.parse
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.filter.upload_config import upload_config
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._snapshot_keys import SnapshotKeys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _snapshots, _uploads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import BackupStorage
 from tests.cluster.secrets import TEST_SECRET
 from tests.cluster.ssh import free_port
 from tests.integration.components.harness import ROOT
-from tests.integration.components.test_upload_timer import PATH, read_policy
-from tests.s3_server import create_key, s3_server
+from tests.manual.bucket import PATH, read_lifecycle, read_member_policy, read_team_policy
+from tests.s3_server import configure_bucket, create_key, s3_server
+from tests.stored_snapshots import get_name
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.usefixtures("each_rclone")]
 
 THIS_MACHINE = "0.0.0.0"  # noqa: S104 - only connected to. Go would use no proxy for 127.0.0.1
 SNAPSHOTS = ("20260101T000000Z.db", "20260102T000000Z.db")
+KEYS = SnapshotKeys("20250101T000000Z", "a" * 64, "b" * 64)
 
 
 class Gateway(http.server.BaseHTTPRequestHandler):
@@ -50,9 +54,15 @@ class Gateway(http.server.BaseHTTPRequestHandler):
 
 
 @pytest.fixture(scope="module")
-def team(tmp_path_factory):
+def server(tmp_path_factory):
     with s3_server(tmp_path_factory.mktemp("bucket")) as settings:
-        yield BackupStorage(PATH, settings)
+        configure_bucket(settings, "lifecycle", read_lifecycle())
+        yield settings
+
+
+@pytest.fixture(scope="module")
+def team(server):
+    return BackupStorage(PATH, {**server, **create_key(server, read_team_policy())})
 
 
 @pytest.fixture
@@ -67,7 +77,7 @@ def gateway(team):
 
 
 @pytest.fixture
-def upload(team, tmp_path, monkeypatch):
+def upload(server, team, tmp_path, monkeypatch):
     """Return a function that saves a snapshot, runs the script, and returns the uploads of this member."""
     for name in list(os.environ):
         if name.lower().endswith("_proxy") or name.startswith("AWS_"):
@@ -77,20 +87,67 @@ def upload(team, tmp_path, monkeypatch):
     monkeypatch.setattr(sys, "dont_write_bytecode", True)
     specification.loader.exec_module(script)
     script.METRICS_FILE = str(tmp_path / "upload.prom")
-    key = {**team.settings, **create_key(team.settings, read_policy())}
+    access = {**server, **create_key(server, read_member_policy())}
 
-    def run(snapshot, *, endpoint, proxy=None):
-        (tmp_path / snapshot).write_text("data")
+    def run(snapshot, *, endpoint, proxy=None, key=KEYS.members, content=b"data"):
+        (tmp_path / snapshot).write_bytes(content)
         os.utime(tmp_path / snapshot, (1000, 1000))
-        text = upload_config({**key, "endpoint": endpoint}, path=PATH, member=tmp_path.name, keep=1, proxy=proxy)
+        text = upload_config(
+            {**access, "endpoint": endpoint}, path=PATH, member=tmp_path.name, key=key, keep=1, proxy=proxy
+        )
         script.upload(str(tmp_path), json.loads(text.partition("\n")[2]))
-        return [name.rpartition("/")[2] for name in team.list_member_files() if f"/{tmp_path.name}/" in name]
+        return [get_name(name).rpartition("/")[2] for name in team.list_member_files() if f"/{tmp_path.name}/" in name]
 
     return run
 
 
 def get_closed_endpoint():
     return f"http://{THIS_MACHINE}:{free_port()}"
+
+
+def test_control_node_sends_lists_fetches_and_deletes(team, tmp_path):
+    store = _snapshots.SnapshotStore(team, [KEYS])
+    (tmp_path / "sent").write_bytes(content := os.urandom(200_000))
+    team.write("state/archive", b"former")
+    team.write("state/archive", b"keys")
+    store.upload(tmp_path / "sent", f"snapshots/{SNAPSHOTS[0]}")
+    store.download(store.require_latest(), tmp_path / "fetched")
+    assert ((tmp_path / "fetched").read_bytes(), team.read_directory("state")) == (content, {"state/archive": b"keys"})
+    team.delete(store.require_latest().file)
+    assert team.list_files() == ["state/archive"]
+
+
+def test_control_node_opens_what_a_member_has_uploaded_once(upload, team, tmp_path, capsys):
+    name = f"members/{tmp_path.name}/{SNAPSHOTS[1]}"
+    team.write(f"members/{tmp_path.name}/{SNAPSHOTS[0]}", b"of an earlier version")
+    content = os.urandom(200_000)
+    for _time in range(2):
+        assert upload(SNAPSHOTS[1], endpoint=team.settings["endpoint"], content=content) == [SNAPSHOTS[1]]
+    assert capsys.readouterr().out.count("is uploaded") == 1
+
+    store = _snapshots.SnapshotStore(team, [KEYS])
+    assert name in [one.name for one in _uploads.list_uploads(store)]
+    store.download(store.require(name), tmp_path / "fetched")
+    assert (tmp_path / "fetched").read_bytes() == content
+    assert content[:100] not in team.read(store.require(name).file)
+
+
+def test_large_snapshots_are_sent_in_parts(upload, team, tmp_path, monkeypatch):
+    monkeypatch.setenv("RCLONE_S3_UPLOAD_CUTOFF", "5M")
+    monkeypatch.setenv("RCLONE_S3_COPY_CUTOFF", "5M")
+    content = os.urandom(12 << 20)
+    upload(SNAPSHOTS[0], endpoint=team.settings["endpoint"], content=content)
+    store = _snapshots.SnapshotStore(team, [KEYS])
+    store.download(store.require(f"members/{tmp_path.name}/{SNAPSHOTS[0]}"), tmp_path / "fetched")
+    assert (tmp_path / "fetched").read_bytes() == content
+    store.upload(tmp_path / "fetched", f"snapshots/{SNAPSHOTS[0]}")
+    team.delete(store.require_latest().file)
+
+
+def test_member_without_a_key_uploads_nothing(upload, team, tmp_path):
+    with pytest.raises(Exception, match="no key that encrypts snapshots"):
+        upload(SNAPSHOTS[0], endpoint=team.settings["endpoint"], key="")
+    assert [name for name in team.list_member_files() if tmp_path.name in name] == []
 
 
 def test_server_that_refuses_to_name_missing_files_gets_uploads(upload, gateway, tmp_path):

@@ -8,7 +8,10 @@ import time
 
 import pytest
 
-from tests import snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _snapshot_keys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from tests import snapshots, stored_snapshots
 from tests.bench.played.cluster import Cluster
 from tests.cluster.secrets import TEST_SECRET
 
@@ -40,12 +43,11 @@ def cluster(built, tmp_path):
     return built.copy(tmp_path)
 
 
-def upload(cluster, file):
-    """Store the backup under another name, as a member would."""
-    [snapshot] = (cluster.folder / "store/snapshots").iterdir()
-    path = cluster.folder / "store/members/m1" / file
-    path.parent.mkdir(parents=True, exist_ok=True)
-    return shutil.copyfile(snapshot, path)
+def upload(cluster, file, content=None):
+    """Store the backup, or other content, as a member would."""
+    [snapshot] = (cluster.inventory / "snapshots").glob("*.db")
+    storage = _client.BackupStorage(str(cluster.folder / "store"))
+    _backups.open_store(storage, str(cluster.inventory / "pki"), "").upload(content or snapshot, f"members/m1/{file}")
 
 
 def list_changes(run):
@@ -69,12 +71,22 @@ def test_key_is_replaced_and_removed_without_a_restart_or_a_trace(cluster, tmp_p
     assert set(list_changes(run)) == {("m1", "timer")}
     *_others, sent = [arguments["files"] for _host, module, arguments in run.calls if module == "timer"]
     assert f'"RCLONE_CONFIG_QUORATE_SECRET_ACCESS_KEY": "{TEST_SECRET}"' in sent[CONFIG]
+    [keys] = _snapshot_keys.read(str(cluster.inventory / "pki"))
+    assert (keys.members in sent[CONFIG], keys.backup in sent[CONFIG]) == (True, False)
+    assert keys.members not in check.output + run.output + plan.read_text()
 
     # As for a copy of the cluster.
     assert "they stop uploading" in " ".join(
         cluster.playbook("site", "--extra-vars=cluster_remote=none").ok().output.split()
     )
     assert CONFIG not in cluster.host("m1").state["files"]
+
+
+def test_members_get_the_next_key_in_a_rotation(cluster):
+    run = cluster.playbook("rotate_keys", "--extra-vars=rotate_only=encryption").ok()
+    _former, keys = _snapshot_keys.read(str(cluster.inventory / "pki"))
+    *_others, sent = [arguments["files"] for _host, module, arguments in run.calls if module == "timer"]
+    assert keys.members in sent[CONFIG]
 
 
 def test_members_get_the_proxy(cluster):
@@ -96,8 +108,9 @@ def test_latest_upload_is_drilled_and_restored_only_by_its_name(cluster):
     assert f"restore_confirmed=kubernetes -e {named}" in " ".join(preview.output.split())
     refused = cluster.playbook("restore", "--extra-vars=restore_snapshot=latest", CONFIRMED)
     assert (refused.code, named in refused.output, refused.changed) == (2, True, [])
-    path = cluster.folder / "store/members/m1" / file
-    snapshots.write(path, {"/registry/configmaps/shop/forged": b"planted"})
+    upload(
+        cluster, file, snapshots.write(cluster.folder / "forged.db", {"/registry/configmaps/shop/forged": b"planted"})
+    )
     forged = cluster.playbook("restore", f"--extra-vars={named}", CONFIRMED)
     assert (forged.code, "is not the snapshot that the preview" in forged.output, forged.changed) == (2, True, [])
     upload(cluster, file)
@@ -119,14 +132,15 @@ def test_upload_hides_no_missing_backup(cluster):
 
 def test_foreign_content_fails_the_drill_and_leaves_the_other_backups_usable(cluster):
     file = time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime(time.time() + 1))
-    upload(cluster, file).write_text("all: {hosts: {}}")
+    (foreign := cluster.folder / "foreign").write_text("all: {hosts: {}}")
+    upload(cluster, file, foreign)
     drill = cluster.playbook("drill")
     assert (
         drill.code,
         f"members/m1/{file} in {cluster.folder}/store is damaged" in " ".join(drill.output.split()),
     ) == (2, True)
-    [own] = (cluster.folder / "store/snapshots").iterdir()
-    cluster.playbook("drill", f"--extra-vars=drill_snapshot=snapshots/{own.name}").ok()
+    [own] = stored_snapshots.list_names(cluster.folder / "store")
+    cluster.playbook("drill", f"--extra-vars=drill_snapshot={own}").ok()
 
 
 def test_copy_on_other_masters_gets_no_key_while_the_storage_is_down(cluster):

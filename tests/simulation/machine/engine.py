@@ -103,6 +103,12 @@ class Machine:
             archives = sorted(name for name in storage.files if name.endswith(".vault"))
             number = 1 + sum(name.startswith("state/") for name in storage.files)
             storage.files[f"state/{number:06}-20260101T000000Z-0.vault"] = storage.files[archives[0]]
+        elif step.verb == "plant_snapshots":
+            # The model knows no snapshot of this name, so a restore that takes one of them fails the search.
+            planted = "snapshots/20990101T000000Z.db"
+            for name in sorted(name for name in storage.files if name.endswith(".bin"))[:1]:
+                storage.files[planted] = storage.files[name].partition(b"\n")[2]
+                storage.files[planted + name.partition(".db")[2]] = storage.files[name]
         else:
             storage.is_up = {"start": True, "stop": False}[step.verb]
 

@@ -169,6 +169,7 @@ class StepGenerator:
     def _disturb_storage(self) -> Iterator[str]:
         if self._choose(True, False):
             yield f"{STORAGE}: copy_archive"
+            yield f"{STORAGE}: plant_snapshots"
             return
         yield f"{STORAGE}: stop"
         yield from self._choose(self._run_any_playbook, self._rotate)()

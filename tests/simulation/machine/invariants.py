@@ -11,11 +11,12 @@ After each change of a host or of etcd:
 After each run:
 
 4. Each snapshot that was recorded as a backup has its key in an archive of the same place.
+   The newest archive of the backup storage decrypts all snapshots there.
 5. A key in use has disappeared neither from the checkout, nor from the archive that was sent last.
 7. No check refuses the current checkout, a copy or clone of it, or the repetition of its killed run.
 9. After rotate_passphrases, no archive of the checkout or the backup storage has an earlier passphrase.
    Nor does any archive ever have one together with a key that this checkout creates afterwards.
-10. After a rotate_all that was not interrupted, no master trusts a CA, key or token from before.
+10. After a rotate_all that was not interrupted, no master trusts a CA, key or token from before, and snapshots have new keys.
 
 This file reads only the model, and calls no code of the collection.
 """
@@ -29,11 +30,13 @@ import os
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
+from tests import stored_snapshots
 from tests.simulation import keys
 from tests.simulation.invariants import Violation
 from tests.simulation.machine import model
 from tests.simulation.steps import STORAGE, Step
 
+SNAPSHOT_KEYS = "encryption/snapshots.txt"
 FINISHED = "finished"
 KILLED = "killed"
 REFUSED = "refused"
@@ -246,7 +249,8 @@ class Oracle:
     def _check_backups(self) -> None:
         cluster = self._cluster
         if cluster.setup.remote:
-            paths = list(cluster.storage.files)
+            paths = [name.partition(".db")[0] + ".db" for name in cluster.storage.files]
+            self._check_snapshot_keys()
             archives = self._list_stored_archives()
         else:
             paths = self._checkout.list_backups(".db")
@@ -256,6 +260,12 @@ class Oracle:
             key = cluster.snapshots[name].key_name
             if key not in available:
                 self._report(4, f"no archive has {key}, which the good snapshot {name} needs")
+
+    def _check_snapshot_keys(self) -> None:
+        storage = self._cluster.storage
+        for name, content in storage.files.items():
+            if name.endswith(".bin") and content.partition(b" ")[0] not in storage.last_sent_archive:
+                self._report(4, f"the newest archive lacks the key that encrypts {name}")
 
     def _check_passphrase_was_changed(self) -> None:
         passphrase = self._checkout.inventory.passphrase
@@ -280,6 +290,9 @@ class Oracle:
         for master in self._cluster.masters:
             for item in self._list_trusted(master) & self._trusted_before[master.name]:
                 self._report(10, f"{master.name} still trusts {item}")
+        former_keys = self._pki_before.get(SNAPSHOT_KEYS)
+        if former_keys and former_keys == self._checkout.pki[SNAPSHOT_KEYS]:
+            self._report(10, "the keys of the snapshots are the same")
 
     def _list_all_archives(self) -> list[bytes]:
         """Return those of the backup storage, and of the checkout of this run."""
@@ -311,6 +324,8 @@ def _list_secret_keys(files: Mapping[str, bytes]) -> set[str]:
     for path, content in files.items():
         if path.endswith(".key"):
             names.update(keys.name_pem_keys(content.decode(), "PRIVATE KEY"))
+        elif path.endswith(SNAPSHOT_KEYS):
+            names.update(stored_snapshots.find_keys(content))
         elif "encryption/" in path:
             names.update(entry["name"] for entry in json.loads(content))
     return names

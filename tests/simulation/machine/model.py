@@ -152,6 +152,9 @@ class Storage:
     def validate(self) -> tuple[list, list]:
         return [], []
 
+    def with_encryption(self, password: str, *, salt: str) -> EncryptedStorage:
+        return EncryptedStorage(self, header=f"{password} {salt}\n".encode())
+
     def list_files(self) -> list[str]:
         return sorted(self._connect())
 
@@ -188,6 +191,23 @@ class Storage:
         if not self.is_up:
             raise _client.Unavailable("The backup storage is down.")
         return self.files
+
+
+@dataclasses.dataclass(frozen=True)
+class EncryptedStorage:
+    """The backend crypt. A file begins with its password and its salt, and opens only with these."""
+
+    storage: Storage
+    header: bytes
+
+    def upload(self, path: Path, name: str) -> None:
+        self.storage.write(f"{name}.bin", self.header + path.read_bytes())
+
+    def download(self, name: str, path: Path) -> None:
+        content = self.storage.read(f"{name}.bin")
+        if not content.startswith(self.header):
+            raise _client.Unavailable(f"{name} does not open.")
+        path.write_bytes(content.removeprefix(self.header))
 
 
 class Cluster:

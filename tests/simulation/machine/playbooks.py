@@ -298,7 +298,13 @@ def _save_backup(run: Run) -> None:
     _send_state(run, required="all")
     check = run.call(backup_check, archive=archive.get("path"), snapshot=str(snapshot), **options)
     if cluster.setup.remote and check["fits"]:
-        run.call(remote_snapshot, remote=cluster.storage.path, path=str(snapshot), keep=2)
+        run.call(
+            remote_snapshot,
+            remote=cluster.storage.path,
+            path=str(snapshot),
+            pki_directory=run.checkout.pki_directory,
+            keep=2,
+        )
     if check["backup"] == "whole":
         cluster.good_backups.add(snapshot.name)
     run.call(cluster_records, backup=check["backup"])

@@ -73,11 +73,15 @@ def test_each_certificate_of_a_host_has_its_key_and_owner_in_the_table() -> None
 def test_each_key_that_reaches_the_pki_directory_is_in_the_table(tmp_path: Path) -> None:
     store = _authority.AuthorityStore(str(tmp_path / "pki"))
     settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
-    _authority_apply.AuthorityMaker(store, settings, pools=True).carry_out()
+    _authority_apply.AuthorityMaker(store, settings, pools=True, snapshot_keys=True).carry_out()
 
     def keys() -> dict[str, bytes]:
         files = {str(path.relative_to(tmp_path)): path.read_bytes() for path in tmp_path.rglob("*") if path.is_file()}
-        return {name: content for name, content in files.items() if re.search(rb'PRIVATE KEY|"secret"', content)}
+        return {
+            name: content
+            for name, content in files.items()
+            if re.search(rb'PRIVATE KEY|"secret"|Z [0-9a-f]{64}', content)
+        }
 
     first = keys()
     seen = set(first)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import base64
 import functools
+import hashlib
 import importlib.util
 import json
 import operator
@@ -112,6 +113,18 @@ def test_new_control_node_restores_the_backup_on_an_empty_master(cluster, tmp_pa
     cluster.playbook("restore", "--extra-vars=restore_snapshot=latest restore_confirmed=kubernetes").ok()
     assert (cluster.host("m1").api_problem(), cluster.host("m1").versions()) == ("", versions)
     assert cluster.playbook("site").ok().changed == []
+
+
+def test_plain_snapshot_needs_its_checksum_after_the_first_backup(cluster, tmp_path):
+    cluster.inventory = tmp_path
+    plain = min(cluster.folder.glob("remote/snapshots/*.db"))
+    cluster.playbook("backup").ok()
+    assert len(list(cluster.folder.glob("remote/snapshots/*.bin"))) == 1
+    options = f"--extra-vars=restore_snapshot=snapshots/{plain.name} restore_confirmed=kubernetes"
+    checksum = f"restore_sha256={hashlib.sha256(plain.read_bytes()).hexdigest()}"
+    refused = cluster.playbook("restore", options)
+    assert (refused.code, checksum in refused.output, refused.changed) == (2, True, [])
+    cluster.playbook("restore", f"{options} {checksum}").ok()
 
 
 def find_published_definitions(run):

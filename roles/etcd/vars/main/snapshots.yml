@@ -17,15 +17,18 @@ __etcd_snapshot_absent:
   - path: /etc/systemd/system/etcd-snapshot.service
   - path: /etc/systemd/system/etcd-snapshot.timer
 
+__etcd_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
+
 # A run without the backup storage turns uploads off. So a copy of the cluster never keeps the directory of the original.
 __etcd_uploads: "{{ 'etcd_upload' in __etcd_self.kinds and cluster_topology.remote | length > 0 }}"
 __etcd_upload_script: /usr/local/lib/quorate/upload_snapshot.py
 __etcd_upload_script_text: "{{ lookup('ansible.builtin.file', 'upload_snapshot.py', rstrip=false) }}"
 __etcd_upload_config: /etc/etcd/upload.conf
+__etcd_upload_key: "{{ lookup('quorate.kubernetes.pki_secret', 'upload_key', pki_directory=__etcd_pki_directory, passphrase=pki_passphrase | default('')) }}"
 __etcd_upload_config_text: >-
   {{ cluster_remote_member_settings | default({}) | quorate.kubernetes.as_mapping
-  | quorate.kubernetes.upload_config(path=cluster_topology.remote.path, member=inventory_hostname, keep=cluster_remote_keep | default(30),
-  proxy=container_runtime_proxy | default({}) | quorate.kubernetes.as_declared('container_runtime_proxy')) }}
+  | quorate.kubernetes.upload_config(path=cluster_topology.remote.path, member=inventory_hostname, key=__etcd_upload_key,
+  keep=cluster_remote_keep | default(30), proxy=container_runtime_proxy | default({}) | quorate.kubernetes.as_declared('container_runtime_proxy')) }}
 
 __etcd_upload_wanted:
   - {path: "{{ __etcd_upload_script }}", content: "{{ __etcd_upload_script_text }}"}
