@@ -17,6 +17,7 @@ import yaml
 from testinfra.host import Host
 
 from lab.versions import DEFAULT
+from tests import stored_snapshots
 from tests.cluster import releases
 from tests.cluster.api import Api, connect
 from tests.cluster.availability import assert_available
@@ -269,3 +270,12 @@ def test_new_control_node_restores_from_the_remote_of_the_release(
 def test_backup_of_the_release_is_restored(built: Built, inventory: Path, etcdctl: Callable[..., str]) -> None:
     assert_restored(built, inventory / "snapshots" / built.snapshot, inventory=inventory, etcdctl=etcdctl)
     assert_healthy(built, inventory)
+
+
+def test_next_backup_is_encrypted_beside_the_plain_ones(with_remote: Built, inventory: Path) -> None:
+    assert_ok(with_remote.run("backup", inventory=inventory))
+    storage = Path(with_remote.remote)
+    [name] = stored_snapshots.list_names(storage)
+    assert [path for path in with_remote.sent if not path.exists()] == []
+    drill = assert_ok(with_remote.run("drill", inventory=inventory))
+    assert f"{Path(name).name} from {storage}" in drill.flat_output, drill.last_lines

@@ -40,6 +40,7 @@ def configure(host, settings, *, is_on=True, schedule="2099-01-01", options=("--
     """Run the tasks of the role. Return whether they have changed the host."""
     topology = {
         "hosts": {"it1": {"kinds": ["etcd", "etcd_upload"] if is_on else ["etcd"]}},
+        "directory": "/nonexistent",
         "remote": {"path": PATH},
         "binaries": {"etcd": "/opt/etcd"},
     }

@@ -1,4 +1,4 @@
-"""The script of the unit etcd-upload with rclone, MinIO and the bucket of the manual. A proxy answers as Ceph does."""
+"""The script of the unit etcd-upload with rclone, MinIO and the bucket of the manual. A proxy makes MinIO stricter."""
 
 from __future__ import annotations
 
@@ -32,7 +32,11 @@ KEYS = SnapshotKeys("20250101T000000Z", "a" * 64, "b" * 64)
 
 
 class Gateway(http.server.BaseHTTPRequestHandler):
-    """Passes each request on to MinIO, also as an HTTP proxy. For a missing file it answers 403."""
+    """Passes each request on to MinIO, also as an HTTP proxy.
+
+    It answers 403 for a missing file, as Ceph does. It also does for a version of a file, as Amazon does without the
+    right s3:GetObjectVersion, for which MinIO does not ask.
+    """
 
     def forward(self):
         url = urllib.parse.urlsplit(self.path)
@@ -41,7 +45,8 @@ class Gateway(http.server.BaseHTTPRequestHandler):
         connection = http.client.HTTPConnection(self.server.minio, timeout=60)
         connection.request(self.command, url._replace(scheme="", netloc="").geturl(), body, dict(self.headers))
         response = connection.getresponse()
-        self.send_response_only(403 if response.status == 404 else response.status)
+        is_refused = (response.status == 404 and self.server.refuses_missing_files) or "versionId=" in url.query
+        self.send_response_only(403 if is_refused else response.status)
         for name, value in response.getheaders():
             if name.lower() != "transfer-encoding":
                 self.send_header(name, value)
@@ -71,6 +76,7 @@ def gateway(team):
         server.minio = team.settings["endpoint"].removeprefix("http://")
         server.url = f"http://127.0.0.1:{server.server_port}"
         server.was_proxy = False
+        server.refuses_missing_files = True
         threading.Thread(target=server.serve_forever).start()
         yield server
         server.shutdown()
@@ -105,7 +111,9 @@ def get_closed_endpoint():
     return f"http://{THIS_MACHINE}:{free_port()}"
 
 
-def test_control_node_sends_lists_fetches_and_deletes(team, tmp_path):
+def test_control_node_sends_lists_fetches_and_deletes(team, gateway, tmp_path):
+    gateway.refuses_missing_files = False  # This key may list the whole bucket.
+    team = BackupStorage(PATH, {**team.settings, "endpoint": gateway.url})
     store = _snapshots.SnapshotStore(team, [KEYS])
     (tmp_path / "sent").write_bytes(content := os.urandom(200_000))
     team.write("state/archive", b"former")
@@ -150,7 +158,7 @@ def test_member_without_a_key_uploads_nothing(upload, team, tmp_path):
     assert [name for name in team.list_member_files() if tmp_path.name in name] == []
 
 
-def test_server_that_refuses_to_name_missing_files_gets_uploads(upload, gateway, tmp_path):
+def test_server_that_refuses_missing_files_and_versions_gets_uploads(upload, gateway, tmp_path):
     for snapshot in SNAPSHOTS:
         assert upload(snapshot, endpoint=gateway.url) == [snapshot]
     assert (tmp_path / "upload.prom").read_text().endswith("\nquorate_etcd_upload_time_seconds 1000\n")
