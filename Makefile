@@ -69,7 +69,7 @@ cluster: setup ## build the cluster of INVENTORY in containers (default: invento
 	@ansible-playbook --version | sed -n 1p
 	$(LAB) hosts --inventory "$(INVENTORY)"
 	$(MAKE) binaries
-	ANSIBLE_STDOUT_CALLBACK=quorate.kubernetes.quiet ansible-playbook -i "$(INVENTORY)" site.yml $(ARGS)
+	ANSIBLE_STDOUT_CALLBACK=quorate.kubernetes.quiet ansible-playbook -i "$(INVENTORY)" site.yml -e cluster_start_empty=true $(ARGS)
 	lab/welcome.sh "$(INVENTORY)"
 
 .PHONY: check-machine
@@ -101,6 +101,8 @@ destroy: venv ## remove all hosts of the lab, and the generated files of its inv
 .PHONY: hosts
 hosts: setup ## replace the hosts of INVENTORY with empty ones
 	$(LAB) hosts --inventory "$(INVENTORY)" --fresh
+	@# As after a reset, so that site builds a new cluster.
+	if [ -d "$(INVENTORY)" ]; then touch "$(INVENTORY)/.quorate-build"; fi
 
 .PHONY: binaries
 binaries: setup ## download or build the binaries for KUBERNETES= and ETCD= (default: the versions of the lab)

@@ -15,6 +15,7 @@ action_groups:
     - audit_log_info
     - authorities
     - backup_check
+    - build_permit
     - builtin
     - bundle
     - bundle_check

@@ -65,6 +65,13 @@
       # One record for the cluster.
       run_once: true
 
+    - name: Let site build a new cluster, if the whole cluster is reset
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.reset
+        tasks_from: permit_build
+      # One file for the cluster.
+      run_once: true
+
     - name: Back up the CAs
       ansible.builtin.import_role:
         name: quorate.kubernetes.reset

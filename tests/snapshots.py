@@ -61,6 +61,14 @@ def lease(renewed: int) -> bytes:
     return _objects.PREFIX + message
 
 
+def created(seconds: int) -> bytes:
+    """An object that has only metadata.creationTimestamp."""
+    message = _protobuf.encode_message([(1, seconds)])
+    for field in (8, 1, 2):
+        message = _protobuf.encode_message([(field, message)])
+    return _objects.PREFIX + message
+
+
 def write(
     path: Path, writes: Mapping[str, bytes] | Iterable[tuple[str, bytes | None]], *, first_revision: int = 2
 ) -> Path:

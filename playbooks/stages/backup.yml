@@ -57,6 +57,15 @@
       vars:
         __pki_snapshot: "{{ __etcd_saved.fetched.path | default('') }}"
 
+    # Only the snapshot tells which archives are those of a former cluster.
+    - name: Delete old archives
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.pki
+        tasks_from: prune_archives
+      vars:
+        __pki_snapshot: "{{ __etcd_saved.fetched.path }}"
+      when: __pki_backup.fits and not ansible_check_mode
+
     # The latest snapshot on the remote has to be one that restores.
     - name: Send the snapshot to the backup storage
       ansible.builtin.import_role:

@@ -225,8 +225,9 @@ class ActionModule(_host_action.HostAction):
         """Send the last records, and have the renewers release their claims."""
         if self._task.check_mode or not lock.read_claim():
             return
-        self.perform_other("quorate.kubernetes.cluster_records", {}, dict(task_vars))
-        if not _run_plan.has_stopped(task_vars):
+        has_finished = not _run_plan.has_stopped(task_vars)
+        self.perform_other("quorate.kubernetes.cluster_records", {"finished": has_finished}, dict(task_vars))
+        if has_finished:
             absent = {*_run_plan.get_lost_hosts(task_vars), *_run_plan.get_left_out(task_vars)}
             plan = _run_plan.load()
             left = plan.postponed.hosts if plan.cluster.has_window else ()

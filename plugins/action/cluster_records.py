@@ -24,6 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
     _volume_times,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _former_cluster
 
 WAIT_SECONDS = 15
 
@@ -43,6 +44,7 @@ class ActionModule(_base.LocalAction):
         "backup": {"type": "str", "choices": ["none", "snapshot", "whole"], "default": "none"},
         "drill": {"type": "str", "choices": ["none", "begun", "passed"], "default": "none"},
         "drill_snapshot": {"type": "str", "default": ""},
+        "finished": {"type": "bool", "default": False},
         "required": {"type": "bool", "default": False},
         "volume_probe": {"type": "dict", "default": {}},
     }
@@ -51,8 +53,10 @@ class ActionModule(_base.LocalAction):
         lock = _lock_directory.get_current()
         if self._task.check_mode or not lock.read_claim() or not _memory.read().secrets:
             return {"records": []}
+        topology = _cluster_topology.get_topology(task_vars)
+        _update_build_permit(topology["directory"], is_finished=arguments["finished"])
         try:
-            records = _collect_records(_cluster_topology.get_topology(task_vars))
+            records = _collect_records(topology)
         except (_local.LocalError, _record.RecordError) as error:
             raise _base.Refused(str(error)) from error
         with _memory.edit() as memory:
@@ -79,6 +83,16 @@ def _require_stored(lock: _lock_directory.LockDirectory) -> None:
             f"The records could not be stored on {show_hosts(lacking)}, so other control nodes may not know of this "
             "change. Check the connection and the free space in /var/lib there, and run the same command again."
         )
+
+
+def _update_build_permit(directory: str, *, is_finished: bool) -> None:
+    """Until a build has finished, its records must not keep the next run from resuming it."""
+    if not directory or not _has_binaries(_run_plan.load()):
+        return
+    if is_finished:
+        _former_cluster.end_build(directory)
+    elif _memory.read().builds:
+        _former_cluster.permit_build(directory)
 
 
 def _collect_records(topology: _cluster_topology.Topology) -> dict[str, str]:

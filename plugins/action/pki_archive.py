@@ -8,12 +8,13 @@ from __future__ import annotations
 import contextlib
 import os
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files, _snapshot_origin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _archive,
     _authority,
@@ -32,6 +33,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "path": {"type": "path", "required": True},
     "pki_directory": {"type": "path", "required": True},
     "pki_passphrase": {"type": "str", "default": "", "no_log": True},
+    "snapshot": {"type": "path"},
 }
 
 INCOMPLETE = (
@@ -93,9 +95,8 @@ class ActionModule(_base.LocalAction):
 
     def _save(self, path: str, arguments: Mapping[str, Any], *, records: Mapping[str, str]) -> dict[str, Any]:
         files = _read_pki(arguments["pki_directory"], arguments["passphrase"])
-        if os.path.lexists(path):
-            if _read_archive(path, arguments["passphrase"]) == files:
-                return {"changed": False, "plan": [], "removed": []}
+        is_saved = os.path.lexists(path)
+        if is_saved and _read_archive(path, arguments["passphrase"]) != files:
             raise _archive.ArchiveError("There is another archive of that name. Choose another name.")
 
         directory, new_name = os.path.split(path)
@@ -106,7 +107,10 @@ class ActionModule(_base.LocalAction):
         if missing:
             warnings.append(INCOMPLETE.format(path=path, missing=", ".join(missing)))
         else:
-            expired = _archive.select_expired([*_list_names(directory), new_name], arguments["keep"], new=new_name)
+            names = _list_names(directory)
+            if arguments["snapshot"]:
+                names = _snapshot_origin.exclude_former_clusters(names, snapshot=Path(arguments["snapshot"]))
+            expired = _archive.select_expired({*names, new_name}, arguments["keep"], new=new_name)
             unreadable = [name for name in expired if name not in archives]
             if unreadable:
                 warnings.append(NOT_OPENED.format(folder=directory, names=", ".join(unreadable)))
@@ -121,12 +125,13 @@ class ActionModule(_base.LocalAction):
             {**archives, new_name: files}, among=expired, pki_passphrase=pki_passphrase
         )
         if not self._task.check_mode:
-            self._write(path, files, passphrase=arguments["passphrase"], records=records)
+            if not is_saved:
+                self._write(path, files, passphrase=arguments["passphrase"], records=records)
             for name in to_delete:
                 os.unlink(os.path.join(directory, name))
-        plan = [f"save {len(files)} files in {path}"]
+        plan = [] if is_saved else [f"save {len(files)} files in {path}"]
         plan += [f"delete {name}" for name in to_delete]
-        return {"changed": True, "plan": plan, "removed": to_delete, "warnings": warnings}
+        return {"changed": bool(plan), "plan": plan, "removed": to_delete, "warnings": warnings}
 
     def _write(self, path: str, files: dict[str, bytes], *, passphrase: str, records: Mapping[str, str]) -> None:
         _snapshot_files.make_directory(os.path.dirname(path))

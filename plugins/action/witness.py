@@ -13,13 +13,18 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _contact, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _tokens
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory, _version_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _validation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import (
+    _former_cluster,
+    _host_report,
+    _validation,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -31,6 +36,8 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "older_keys": {"type": "bool", "default": False},
     "provisional": {"type": "bool", "default": False},
     "purpose": {"type": "str", "choices": list(_validation.ACCEPTED_BY_PURPOSE), "default": "change"},
+    "snapshot_directory": {"type": "path", "default": ""},
+    "start_empty": {"type": "bool", "default": False},
 }
 
 ANSWER_SECONDS = 90
@@ -135,7 +142,7 @@ def _conclude(
     purpose = arguments["purpose"]
     topology = validation.topology
     denying = [host for host, problem in _contact.read_problems().items() if problem.is_host_up]
-    validation = dataclasses.replace(validation, denying=denying)
+    validation = dataclasses.replace(validation, denying=denying, traces=_find_traces(topology, arguments))
     outcome = validation.decide(purpose, older_keys=arguments["older_keys"])
     if outcome.refusals:
         message = _validation.format_refusals(outcome.refusals)
@@ -149,6 +156,7 @@ def _conclude(
         memory.masters = list(outcome.masters)
         memory.checked = outcome.is_current
         memory.hosts_are_empty = outcome.hosts_are_empty
+        memory.builds = outcome.builds
         memory.findings = findings
         version_warnings = _version_record.reconcile_versions(topology, memory, restores=purpose == "restore")
     warnings = _build_warnings(outcome, purpose=purpose)
@@ -156,6 +164,14 @@ def _conclude(
     if purpose in ("change", "restore"):
         warnings.extend(version_warnings)
     return {"warnings": warnings} if warnings else {}
+
+
+def _find_traces(topology: Topology, arguments: Mapping[str, Any]) -> _former_cluster.Traces:
+    if arguments["start_empty"]:
+        return _former_cluster.Traces()
+    directory = arguments["snapshot_directory"]
+    directories = [directory, _snapshot_files.make_hidden_path(directory)] if directory else []
+    return _former_cluster.find_traces(topology, snapshot_directories=directories)
 
 
 def _build_warnings(outcome: _validation.ValidationResult, *, purpose: str) -> list[str]:

@@ -43,6 +43,11 @@ options:
       - With O(backup), what M(quorate.kubernetes.cluster_info) has found about the backups of volumes. Without a result, the former one stays.
     type: dict
     default: {}
+  finished:
+    description:
+      - Whether the run has finished. If it has built or restored the cluster, empty hosts count as a loss from now on.
+    type: bool
+    default: false
   required:
     description:
       - Whether to fail unless most masters and members have stored the records, or all that answer.

@@ -110,8 +110,9 @@ options:
       - With V(verified), the snapshot at O(path) is only checked.
       - With V(restored), the data directory contains the snapshot. etcd must be stopped. Stop all API servers first, and restore the same file on
         all members.
+      - With V(set_aside), O(path) is a directory. Its snapshots move to its subdirectory C(former-TIME), where nothing deletes them.
     type: str
-    choices: [present, verified, restored]
+    choices: [present, verified, restored, set_aside]
     default: present
   timeout:
     description:
@@ -175,11 +176,11 @@ import os
 import shutil
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space, _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space, _module, _timestamp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _log, _model, _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
-OUTCOMES = {"present": "saved", "verified": "verified", "restored": "restored"}
+OUTCOMES = {"present": "saved", "verified": "verified", "restored": "restored", "set_aside": "set aside"}
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
     "data_directory": {"type": "path"},
@@ -198,7 +199,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "peer_urls": {"type": "list", "elements": "str", "default": []},
     "readable_copy": {"type": "path"},
     "replaces": {"type": "dict", "default": {}},
-    "state": {"type": "str", "choices": ["present", "verified", "restored"], "default": "present"},
+    "state": {"type": "str", "choices": ["present", "verified", "restored", "set_aside"], "default": "present"},
     "timeout": {"type": "float", "default": 600},
     "token": {"type": "str", "no_log": False},
     "unit": {"type": "str", "default": "etcd.service"},
@@ -451,6 +452,22 @@ def _read_digests(path: str, size: int) -> _snapshot_plan.SnapshotDigests:
     return _snapshot_plan.compute_digests(_files.read_blocks(path, length=length), tail)
 
 
+def set_aside(directory: str, *, apply: bool) -> tuple[bool, str]:
+    """Move the snapshots of a directory into a new subdirectory. The directory itself may be a mount point."""
+    names = os.listdir(directory) if os.path.isdir(directory) else []
+    snapshots = [name for name in names if _snapshot_plan.SNAPSHOT_NAME.fullmatch(name)]
+    if not snapshots:
+        return False, ""
+    target = os.path.join(directory, f"former-{_timestamp.format_timestamp()}")
+    if apply:
+        _files.make_directory(target, mode="0700")
+        for name in snapshots:
+            _files.rename_file(os.path.join(directory, name), os.path.join(target, name))
+        _files.sync_directory(target)
+        _files.sync_directory(directory)
+    return True, f"the snapshots of a former cluster in {target}"
+
+
 def run(module: _module.HostModule, snapshot: EtcdSnapshot) -> tuple[bool, str]:
     """Verify, save or restore the snapshot. Return whether that is a change, and its description."""
     state = module.params["state"]
@@ -461,6 +478,9 @@ def run(module: _module.HostModule, snapshot: EtcdSnapshot) -> tuple[bool, str]:
             snapshot.check_data_is_movable()
             snapshot.check_restore_space()
         return False, ""
+
+    if state == "set_aside":
+        return set_aside(snapshot.path, apply=not module.check_mode)
 
     if state == "present":
         if snapshot.is_present():

@@ -61,6 +61,10 @@ options:
       - Passphrase of the keys in O(pki_directory), to compare them with those of older archives.
     type: str
     default: ""
+  snapshot:
+    description:
+      - A snapshot of the cluster. Archives from before this cluster was built are never deleted.
+    type: path
 """
 
 EXAMPLES = "# Only the playbooks of the collection call this module."

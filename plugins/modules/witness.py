@@ -73,6 +73,16 @@ options:
       - What the host is asked. The action plugin sets it.
     type: dict
     default: {}
+  snapshot_directory:
+    description:
+      - Directory of the snapshots on the control node. One of them shows that a cluster has run.
+    type: path
+    default: ""
+  start_empty:
+    description:
+      - Whether the run may build an empty cluster in place of one that the hosts have lost.
+    type: bool
+    default: false
 """
 
 EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -230,7 +230,11 @@ def measure(options: argparse.Namespace) -> None:
     if options.fresh:
         replace_hosts()
         start_version = {"cluster_version": options.start_version} if options.start_version else {}
-        comparisons.append(Comparison("fresh cluster", run_playbook(options.inventory, **start_version), bare))
+        comparisons.append(
+            Comparison(
+                "fresh cluster", run_playbook(options.inventory, cluster_start_empty="true", **start_version), bare
+            )
+        )
     target_version = {"cluster_version": options.upgrade} if options.upgrade else {}
     if target_version:
         with probe_nodes(options.inventory) if options.probe else contextlib.nullcontext():

@@ -38,7 +38,7 @@ SUBJECTS = {
     "Health checks": "status_* smoke_test_* diagnose_*",
     "Upgrades and reboots": "upgrade_* reboot_* cluster_window_* maintenance_*",
     "Adopting a kubeadm cluster": "adopt_*",
-    "Removing hosts": "remove_* reset_* cluster_lost_hosts",
+    "Removing hosts": "remove_* reset_* cluster_lost_hosts cluster_start_empty",
     "Teams and pipelines": "cluster_plan_* cluster_hooks cluster_history_length cluster_lock_* pki_allow_workspace",
 }
 TEMPLATES = "*_template node_unit_templates"

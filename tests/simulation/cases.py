@@ -130,6 +130,9 @@ CASES = {
         0,
         long=True,
     ),
+    "site_after_the_loss_of_all_hosts": Case(
+        "masters=1 remote pool; anna: backup; m1,w1: empty; carl: clone anna; carl: site", 2, long=True
+    ),
     "disaster_after_a_rotation": Case(
         f"{ROTATED}; m1: empty; carl: clone anna; carl: restore restore_snapshot=latest", 0
     ),

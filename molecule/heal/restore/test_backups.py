@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 import subprocess
 import sys
+import time
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -32,12 +33,15 @@ def test_snapshot_timer_saves_files_that_only_root_can_read(hosts: Mapping[str, 
 
 def test_backup_contains_the_ca_keys(inventory: Path, tmp_path: Path) -> None:
     shutil.rmtree(inventory / "snapshots", ignore_errors=True)
-    old = inventory / "snapshots/20260101T000000Z.db"
+    old = inventory / "snapshots" / time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime(time.time() - 5))
     old.parent.mkdir(mode=0o700, exist_ok=True)
     old.write_bytes(b"old")
+    (former := old.with_name("20260101T000000Z.db")).write_bytes(b"of a former cluster")
     backup_variables = f"{{pki_archive_passphrase: {TEST_SECRET}, etcd_snapshot_destination_keep: 1}}\n"
     (tmp_path / "secret.yml").write_text(backup_variables, encoding="utf-8")
     assert_ok(run_playbook("backup", f"--extra-vars=@{tmp_path / 'secret.yml'}", inventory=inventory))
+    assert (old.exists(), former.exists()) == (False, True)
+    former.unlink()
     found = sorted((inventory / "snapshots").glob("[!.]*"), key=lambda path: path.suffix)
     assert [path.suffix for path in found] == [".db", ".vault"]
     assert {path.stat().st_mode & 0o777 for path in found} == {0o600}

@@ -416,6 +416,12 @@ def test_cluster_comes_back_without_its_masters_and_control_node(inventory, curr
     shutil.rmtree(FIRST_CONTROL_NODE)
     assert sorted(path.name for path in inventory.iterdir()) == ["group_vars", "hosts.yml"]
 
+    refused = assert_unchanged(run_playbook("site", inventory=inventory))
+    assert (refused.code, "the hosts no longer have the cluster" in refused.flat_output) == (2, True), (
+        refused.last_lines
+    )
+    assert "restore -e restore_snapshot=latest" in run_playbook("status", inventory=inventory).flat_output
+
     run(inventory, "restore", *LATEST, *CONFIRMED)
     smoke_test = run(inventory, "smoke_test")
 

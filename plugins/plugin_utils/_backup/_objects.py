@@ -46,8 +46,9 @@ POD_CIDRS_FIELD = 7
 # The nested fields status, nodeInfo and kubeletVersion of a Node.
 _KUBELET_VERSION_FIELDS = (3, 7, 7)
 
-# The nested fields spec and renewTime of a Lease, and the seconds of such a time.
+# The nested fields spec and renewTime of a Lease, those of creationTimestamp, and the seconds of such a time.
 _RENEW_TIME_FIELDS = (2, 4)
+_CREATION_TIME_FIELDS = (_METADATA_FIELD, 8)
 _SECONDS_FIELD = 1
 _YEAR_10000 = 253402300800
 
@@ -99,9 +100,18 @@ def parse_kubelet_version(node: bytes) -> _version.Version | None:
 
 def parse_renew_time(lease: bytes) -> int | None:
     """Return when a Lease was renewed, in seconds since 1970, or None if that cannot be read."""
-    value = _unwrap(lease)
+    return _parse_time(lease, _RENEW_TIME_FIELDS)
+
+
+def parse_creation_time(stored: bytes) -> int | None:
+    """Return when an object was created, in seconds since 1970, or None if that cannot be read."""
+    return _parse_time(stored, _CREATION_TIME_FIELDS)
+
+
+def _parse_time(stored: bytes, fields: tuple[int, ...]) -> int | None:
     try:
-        for field in _RENEW_TIME_FIELDS:
+        value = read_message(stored)
+        for field in fields:
             value = _protobuf.read_field(value, field)
         seconds = dict(_protobuf.parse_fields(value)).get(_SECONDS_FIELD)
     except _protobuf.ProtobufError:

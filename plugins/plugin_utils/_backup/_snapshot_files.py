@@ -16,6 +16,7 @@ from typing import TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _inventory_sources, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_origin
 
 BLOCK_BYTES = 1 << 20
 
@@ -120,7 +121,7 @@ def receive(
         name: name of the file, chosen by the control node.
         fetch: writes the data of the host to a path.
         sha256: digest of the file on the host.
-        keep: number of snapshots to keep in the directory. 0 keeps all.
+        keep: number of snapshots of this cluster to keep in the directory. 0 keeps all.
 
     Returns:
         The path of the snapshot, and the names of those that were deleted.
@@ -142,7 +143,8 @@ def receive(
         partial.replace(path)
     finally:
         partial.unlink(missing_ok=True)
-    removed = _snapshot_plan.list_expired(os.listdir(directory), keep, new=name)
+    names = _snapshot_origin.exclude_former_clusters(os.listdir(directory), snapshot=path)
+    removed = _snapshot_plan.list_expired(names, keep, new=name)
     for old_name in removed:
         Path(directory, old_name).unlink()
     return str(path), removed

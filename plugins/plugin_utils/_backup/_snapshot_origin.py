@@ -5,15 +5,20 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
+from collections.abc import Iterable
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf, _timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _objects, _snapshot
 
 _ALARM_MEMBER_FIELD = 1
 _ALARM_KIND_FIELD = 2
 _CORRUPT = 2
+
+_FIRST_NAMESPACE = b"/registry/namespaces/kube-system"
+"""The API server creates it with the cluster. It cannot be deleted, and a restore keeps it."""
 
 _LEASES = b"/registry/leases/kube-system/"
 _LEASES_OF_MASTERS = (_LEASES + b"apiserver-", _LEASES + b"kube-controller-manager", _LEASES + b"kube-scheduler")
@@ -62,3 +67,19 @@ def read_last_write(path: Path) -> int | None:
                 # The record of a deletion has no content.
                 lease = _protobuf.read_field(record, _snapshot.CONTENT_FIELD) or lease
     return _objects.parse_renew_time(lease)
+
+
+def read_build_time(path: Path) -> int | None:
+    """Read when the cluster was built, in seconds since 1970. Return None if the snapshot does not tell."""
+    with contextlib.suppress(_snapshot.SnapshotError), _snapshot.open_database(path) as database:
+        for _revision, record in database.read_items(_snapshot.RECORDS_BUCKET):
+            if _FIRST_NAMESPACE in record and _protobuf.read_field(record, _snapshot.PATH_FIELD) == _FIRST_NAMESPACE:
+                return _objects.parse_creation_time(_protobuf.read_field(record, _snapshot.CONTENT_FIELD))
+    return None
+
+
+def exclude_former_clusters(names: Iterable[str], *, snapshot: Path) -> list[str]:
+    """Leave out the backups that are older than the cluster of a snapshot. Their names begin with their time."""
+    built_at = read_build_time(snapshot)
+    first_name = _timestamp.format_timestamp(built_at) if built_at else ""
+    return [name for name in names if name >= first_name]

@@ -40,6 +40,7 @@ class Memory:
         masters: The masters that have answered, and can act for the run.
         findings: How the checkout differs from the cluster, although the run goes on.
         hosts_are_empty: Whether the reports show that there is no cluster yet.
+        builds: Whether the run may build a new cluster.
         checked: Whether the reports show that pki is that of this cluster, and current.
         versions: The versions that follow from the reports, for a cluster that has no record of them.
         installed: The versions that were installed last, according to the checksum file.
@@ -58,6 +59,7 @@ class Memory:
     masters: list[str] = dataclasses.field(default_factory=list)
     findings: list[Finding] = dataclasses.field(default_factory=list)
     hosts_are_empty: bool = False
+    builds: bool = False
     checked: bool = False
     versions: dict[str, str] = dataclasses.field(default_factory=dict)
     installed: dict[str, str] = dataclasses.field(default_factory=dict)

@@ -382,7 +382,7 @@ CHECKS = (
         "inventory",
         "Does the cluster have the hosts and components of the inventory, and no others?",
         _inventory_drift.check_inventory,
-        "Run `site`, `remove` or `heal`.",
+        "Run `site`, `remove` or `heal`. If the hosts have lost the cluster, run `restore`.",
     ),
 )
 """Causes come before their effects, because a check leaves out what earlier ones have reported.

@@ -35,10 +35,18 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms 
     format_playbook,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._workloads import get_category
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._validation import RESTORE_OPTION
 
 
 def run_checks(facts: ClusterFacts) -> list[StatusFinding]:
     """Return all problems of the cluster: what is broken first, then in the order of the categories."""
+    lost = [problem for problem in facts.outdated if problem.kind == Kind.LOST_CLUSTER]
+    if lost:
+        # Each other finding would follow from this one, and many would name site.
+        command = format_playbook(facts, "restore", RESTORE_OPTION)
+        what = f"the cluster is lost. {lost[0].what}"
+        return [StatusFinding(BROKEN, INVENTORY, what, command, tuple(facts.hosts), check="inventory")]
     if facts.hosts and all(host.is_empty for host in facts.hosts.values()):
         # A run with a limit knows nothing about the other hosts.
         has_all_hosts = facts.hosts.keys() == facts.topology["hosts"].keys()

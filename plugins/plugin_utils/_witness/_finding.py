@@ -23,6 +23,7 @@ class Kind(enum.Enum):
     OTHER_KIND = enum.auto()  # The inventory has the host, but not as a master or member.
     ABSENT_WORKER = enum.auto()  # The inventory of an AWX job lacks a worker.
     NO_WITNESS = enum.auto()  # No master can confirm the checkout.
+    LOST_CLUSTER = enum.auto()  # Records or backups belong to a cluster that the hosts no longer have.
     SLICE = enum.auto()  # The run is a slice of an AWX job.
     HALF_ADOPTED = enum.auto()
     ON_TRIAL = enum.auto()  # The cluster is adopted, and can still be given back to kubeadm.

@@ -16,6 +16,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import RECORD as ADOPTION
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import MANIFESTS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.module_utils._witness._question import Question
@@ -46,6 +47,7 @@ ETCD_CLIENT_FILES = ("/etc/systemd/system/kube-apiserver.service", "/etc/kuberne
 """The files that name the members of etcd which an API server uses."""
 RUNTIME_CONFIG_FILES = ("/etc/containerd/config.toml", "/etc/crio/crio.conf")
 """Besides units, these files name binaries."""
+STATIC_API_SERVER = f"{MANIFESTS}/kube-apiserver.yaml"
 SIGNING_KEYS = (_host_files.SIGNING_KEY, _host_files.CONTROLLER_SIGNING_KEY)
 
 
@@ -105,6 +107,7 @@ class HostReport:
         nodes: All Nodes except those of pools, if the host was asked for them. None if it could not list them.
         versions: PACKAGE/VERSION of each binary that its components use.
         adoption: Its record of an adoption that is not finished.
+        has_static_api_server: Whether it has the API server of another installer, such as kubeadm.
     """
 
     host: str
@@ -122,6 +125,7 @@ class HostReport:
     nodes: Sequence[str] | None = ()
     versions: Sequence[str] = ()
     adoption: str = ""
+    has_static_api_server: bool = False
 
     @property
     def has_api_server(self) -> bool:
@@ -150,7 +154,7 @@ def build_question(topology: Topology, *, all_nodes: bool = False) -> Question:
         ],
         "storage": list(ETCD_CLIENT_FILES),
         "programs": {"directory": binary_directory, "files": [*units, *RUNTIME_CONFIG_FILES]},
-        "digests": list(SIGNING_KEYS),
+        "digests": [*SIGNING_KEYS, STATIC_API_SERVER],
         "encryption": _host_files.ENCRYPTION_CONFIG,
         "balancer": _host_files.LOAD_BALANCER_CONFIG,
         "port": topology["api"]["port"],
@@ -195,6 +199,7 @@ def parse(host: str, answer: Any) -> HostReport:
         nodes=answer["nodes"],
         versions=answer.get("versions", []),
         adoption=contents.get(ADOPTION, ""),
+        has_static_api_server=STATIC_API_SERVER in answer["digests"],
     )
 
 

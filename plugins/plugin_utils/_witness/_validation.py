@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import
     _key_findings,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._former_cluster import Traces
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._host_report import HostReport, PeerList
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._pki_summary import PkiSummary
 
@@ -34,10 +35,11 @@ HARMLESS = frozenset({Kind.ABSENT_WORKER, Kind.UNFINISHED_ADOPTION})
 ACCEPTED_BY_PURPOSE: Mapping[str, frozenset[Kind]] = {
     "change": HARMLESS,
     "upkeep": HARMLESS | {Kind.ON_TRIAL},
-    "adopt": HARMLESS | _adoption_findings.KINDS,
-    "use": HARMLESS | {Kind.ON_TRIAL, Kind.NO_WITNESS, Kind.SLICE},
+    "adopt": HARMLESS | _adoption_findings.KINDS | {Kind.LOST_CLUSTER},
+    "use": HARMLESS | {Kind.ON_TRIAL, Kind.NO_WITNESS, Kind.SLICE, Kind.LOST_CLUSTER},
     "report": frozenset(Kind),
-    "restore": HARMLESS | {Kind.ON_TRIAL, Kind.DEAD_HOST, Kind.OTHER_KIND, Kind.NEWER_KEYS, Kind.NO_WITNESS},
+    "restore": HARMLESS
+    | {Kind.ON_TRIAL, Kind.DEAD_HOST, Kind.OTHER_KIND, Kind.NEWER_KEYS, Kind.NO_WITNESS, Kind.LOST_CLUSTER},
     "reset": frozenset(Kind) - {Kind.RUNNING_HOST, Kind.SLICE, Kind.HALF_ADOPTED, Kind.ON_TRIAL},
 }
 """The findings that do not stop a run. restore stops etcd on all hosts of the inventory; reset has its own guards."""
@@ -45,6 +47,13 @@ ACCEPTED_BY_PURPOSE: Mapping[str, frozenset[Kind]] = {
 OLDER_KEYS_ADVICE = (
     "If the newer keys are lost, add -e restore_older_keys=true: "
     "the cluster then trusts the CAs, keys and tokens that were dropped since"
+)
+
+RESTORE_OPTION = "-e restore_snapshot=latest"
+RESTORE_OR_START_EMPTY = (
+    f"If the inventory is right, run the playbook restore with {RESTORE_OPTION}. "
+    "See docs/recover.md#disaster-recovery-all-masters-are-lost. "
+    "To build an empty cluster instead, run site with -e cluster_start_empty=true"
 )
 
 SLICED_NEW_CLUSTER = Finding(
@@ -64,6 +73,7 @@ class ValidationResult:
         accepted: The findings with which it goes on.
         is_current: Whether masters have shown that pki is theirs and up to date.
         hosts_are_empty: Whether all masters have answered, and no host has a trace of a cluster.
+        builds: Whether the run may build a new cluster, because no host has etcd or an API server.
         masters: The masters that can act for the run, also outside its limit.
     """
 
@@ -71,6 +81,7 @@ class ValidationResult:
     accepted: Sequence[Finding]
     is_current: bool
     hosts_are_empty: bool
+    builds: bool
     masters: Sequence[str]
 
 
@@ -93,6 +104,7 @@ class CheckoutValidation:
         lost: The hosts that the user has confirmed to be lost.
         needs_nodes: Whether each reported node has to be in the inventory. An AWX job asks for nodes also if not.
         is_slice: Whether the run looks like a slice of an AWX job.
+        traces: What a cluster has left on the control node and in the backup storage.
     """
 
     topology: Topology
@@ -107,6 +119,7 @@ class CheckoutValidation:
     lost: Collection[str] = ()
     needs_nodes: bool = True
     is_slice: bool = False
+    traces: Traces = dataclasses.field(default_factory=Traces)
 
     def needs_report(self, host: str) -> bool:
         """Return whether the report of a host could change the result."""
@@ -139,6 +152,7 @@ class CheckoutValidation:
             *_key_findings.check_token_versions(self.topology["pools"], witnesses, recorded=self.tokens),
             *self._check_hosts(),
             *self._check_missing_witnesses(),
+            *self._check_lost_cluster(),
             *_adoption_findings.check_adoption(master.adoption for master in masters),
         ]
         accepted = []
@@ -159,6 +173,7 @@ class CheckoutValidation:
             is_current=bool(witnesses) and not is_pki_in_doubt,
             # Before a restore, empty masters have replaced lost ones.
             hosts_are_empty=self._are_hosts_empty() and not is_restore,
+            builds=purpose == "change" and self._lacks_control_plane(),
             masters=[master.host for master in usable_masters],
         )
 
@@ -211,6 +226,26 @@ class CheckoutValidation:
         if self.pki.ca_certificates and self._select_unreachable("etcd"):
             return False
         return not self._select_witnesses() and not self._list_installed_hosts()
+
+    def _lacks_control_plane(self) -> bool:
+        if self._select_unreachable("masters") or self._select_unreachable("etcd") or self._has_api_server():
+            return False
+        return not any("etcd" in member.components for member in self._select_reports("etcd"))
+
+    def _check_lost_cluster(self) -> Iterator[Finding]:
+        """Report hosts on which site would build an empty cluster in place of one that has run."""
+        if not self._lacks_control_plane():
+            return
+        # The survey of a kubeadm cluster writes a record. Other checks tell the user to adopt that cluster.
+        if any(master.adoption or master.has_static_api_server for master in self._select_reports("masters")):
+            return
+        trace = self.traces.snapshot
+        # Masters with certificates are being built or restored. A build has a record by then, but no snapshot.
+        if not self._select_witnesses():
+            trace = trace or self.traces.record
+        if trace:
+            what = f"No host has etcd or an API server, but {trace} belongs to a cluster that has run before"
+            yield Finding(Kind.LOST_CLUSTER, what, RESTORE_OR_START_EMPTY)
 
     def _check_keys(self) -> list[Finding]:
         """Compare pki with one source after the other, until one of them shows that it is outdated."""
@@ -295,7 +330,7 @@ class CheckoutValidation:
         else:
             repair = (
                 "run the playbook restore. "
-                f"For a new cluster, reset the other hosts first, or add -e cluster_lost_hosts={lost}"
+                f"For a new cluster, reset the other hosts first, or add -e cluster_lost_hosts={lost} -e cluster_start_empty=true"
             )
         return Finding(
             Kind.NO_WITNESS,
@@ -316,6 +351,8 @@ def format_refusals(refusals: Sequence[Finding]) -> str:
     """Return the error message of a run that these findings stop."""
     if all(finding.kind in _adoption_findings.KINDS for finding in refusals):
         lines = ["Nothing was changed, because an adoption is not finished."]
+    elif any(finding.kind == Kind.LOST_CLUSTER for finding in refusals):
+        lines = ["Nothing was changed, because the hosts no longer have the cluster."]
     else:
         lines = ["Nothing was changed, because this checkout may harm the running cluster."]
     for number, finding in enumerate(refusals, start=1):

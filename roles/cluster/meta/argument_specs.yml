@@ -101,6 +101,12 @@ argument_specs:
         type: list
         elements: str
         default: []
+      cluster_start_empty:
+        description:
+          - Whether C(site) may build an empty cluster, although the records or backups belong to one that the hosts have lost. Set it for one run only.
+          - It is not needed after a C(reset) of the whole cluster from this control node. It has no effect on hosts that have a cluster.
+        type: bool
+        default: false
       cluster_lock_majority:
         description:
           - Whether a run restarts etcd members and API servers only while it holds the run lock on a majority of the masters and members.

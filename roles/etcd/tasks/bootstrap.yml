@@ -1,4 +1,11 @@
 ---
+# A directory of the user outlasts a reset, and a disk may outlast its host.
+- name: Keep the snapshots of a former cluster from expiring
+  quorate.kubernetes.etcd_snapshot:
+    path: "{{ etcd_snapshot_directory }}"
+    state: set_aside
+  when: __etcd_instance == 'objects'
+
 # A member becomes ready only once a quorum runs. So start all members before waiting for any.
 - name: Start the members of the new cluster
   quorate.kubernetes.from_definition:

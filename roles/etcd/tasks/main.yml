@@ -13,7 +13,7 @@
 #   Compare the member of the etcd for Events  together       plan_events.yml     etcd_bootstrap, component_plan
 #   Compare the optional components            together       plan_options.yml    component_plan
 #   Find the etcd leader                       once           try_leader.yml      etcd_info
-#   Bootstrap etcd                             together       bootstrap.yml       components, etcd_quorum
+#   Bootstrap etcd                             together       bootstrap.yml       etcd_snapshot, components, etcd_quorum
 #   Start etcd                                 together       start.yml           components, etcd_member
 #   Join etcd                                  one at a time  join.yml            etcd_member, components
 #   Prepare etcd for an older version          once           downgrade.yml       etcd_info, etcd_version

@@ -7,5 +7,4 @@
     pki_passphrase: "{{ pki_passphrase }}"
     # The stage backup sets it.
     confirmed_only: "{{ __pki_confirmed_only }}"
-    keep: "{{ pki_archive_keep }}"
   register: __pki_archived

@@ -12,6 +12,7 @@
 #   Reset the hosts                                                        together       reset_host.yml            host_reset
 #   Delete the nodes from the cluster that stays                           together       forget_node.yml           api_servers_info, node
 #   End the maintenance of hosts, if the whole cluster is reset            once           end_maintenance.yml       maintenance_record
+#   Let site build a new cluster, if the whole cluster is reset            once           permit_build.yml          build_permit
 #   Back up the CAs                                                        once           back_up_control_node.yml  local_backup
 #
 # `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.

@@ -13,7 +13,8 @@
 #   Stop the member                                                 together  stop_etcd.yml           components
 #   Keep the writes that etcd has accepted since its data was read  together  read_again.yml          etcd_data, restore_source, file, copy, etcd_snapshot
 #   Delete the copy of the snapshot                                 together  clean_up.yml            file
-#   Start the etcd for Events                                       together  start_events.yml        host_facts, etcd_bootstrap, components, etcd_quorum
+#   Start the etcd for Events                                       together  start_events.yml        host_facts, etcd_bootstrap, etcd_snapshot, components,
+#                                                                                                     etcd_quorum
 #   Stop the nodes that have new addresses or subnets               together  stop_moved_node.yml     host_reset
 #   Restart the components that cached the former state             together  restart_nodes.yml       components, systemd_service
 #   Wait for the other Nodes of the snapshot                        together  await_nodes.yml         restored_nodes

@@ -267,6 +267,8 @@ class Member(Machine):
 
     def etcd_snapshot(self, given):
         path, state = self.path(given["path"]), given.get("state", "present")
+        if state == "set_aside":
+            return {"changed": False, "path": given["path"]}
         result = {"changed": state != "verified", "path": given["path"]}
         if given.get(CHECK):
             return result

@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.modules import etcd_snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
 from tests import snapshots
 
@@ -233,3 +234,14 @@ def test_control_node_reads_what_etcd_writes_and_etcd_restores_its_copy(
     }
     assert served["header"]["revision"] >= 10**14
     assert "reader" in cluster.etcdctl("role", "list")
+
+
+def test_snapshots_of_a_former_cluster_are_set_aside(tmp_path: Path) -> None:
+    for name in ("20260101T000000Z.db", "mine.db"):
+        (tmp_path / name).write_text(name)
+    assert etcd_snapshot.set_aside(str(tmp_path), apply=False)[0]
+    assert (tmp_path / "20260101T000000Z.db").exists()
+    assert etcd_snapshot.set_aside(str(tmp_path), apply=True)[0]
+    assert [path.name for path in tmp_path.glob("*.db")] == ["mine.db"]
+    assert [path.read_text() for path in tmp_path.glob("former-*/*")] == ["20260101T000000Z.db"]
+    assert not etcd_snapshot.set_aside(str(tmp_path), apply=True)[0]

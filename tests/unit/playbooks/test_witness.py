@@ -172,7 +172,9 @@ def test_site_builds_no_empty_cluster_for_workers_that_have_lost_their_masters(c
     for name in cluster.groups["masters"]:
         cluster.host(name).empty()
     assert "although a cluster has run on w0001" in refusal(cluster, "site", "--limit=masters")
-    cluster.playbook("site", "--limit=masters", "--extra-vars=cluster_lost_hosts=m1,m2,m3").ok()
+    cluster.playbook(
+        "site", "--limit=masters", "--extra-vars=cluster_lost_hosts=m1,m2,m3 cluster_start_empty=true"
+    ).ok()
 
 
 @pytest.mark.long
