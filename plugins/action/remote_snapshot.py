@@ -13,7 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _snapshot_origin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _snapshots
 
 
@@ -44,7 +44,8 @@ class ActionModule(_base.LocalAction):
         # A plain file with a later time may be planted, and must not push out a backup.
         stored = [snapshot for snapshot in store.list_snapshots() if snapshot.key or snapshot.base_name <= path.name]
         names = {snapshot.base_name for snapshot in stored}
-        expired = _snapshot_plan.list_expired({*names, path.name}, keep, new=path.name)
+        names_of_cluster = _snapshot_origin.exclude_former_clusters(names, snapshot=path)
+        expired = _snapshot_plan.list_expired({*names_of_cluster, path.name}, keep, new=path.name)
         plan = []
         if not any(snapshot.key and snapshot.base_name == path.name for snapshot in stored):
             plan.append(f"send {path.name} to {store.storage.path}")

@@ -180,6 +180,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_sp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _log, _model, _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
 
+# With this file of the former cluster, upload_snapshot.py would delete its uploads.
+FIRST_UPLOAD_FILE = ".first-upload"
+
 OUTCOMES = {"present": "saved", "verified": "verified", "restored": "restored", "set_aside": "set aside"}
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
@@ -455,7 +458,7 @@ def _read_digests(path: str, size: int) -> _snapshot_plan.SnapshotDigests:
 def set_aside(directory: str, *, apply: bool) -> tuple[bool, str]:
     """Move the snapshots of a directory into a new subdirectory. The directory itself may be a mount point."""
     names = os.listdir(directory) if os.path.isdir(directory) else []
-    snapshots = [name for name in names if _snapshot_plan.SNAPSHOT_NAME.fullmatch(name)]
+    snapshots = [name for name in names if _snapshot_plan.SNAPSHOT_NAME.fullmatch(name) or name == FIRST_UPLOAD_FILE]
     if not snapshots:
         return False, ""
     target = os.path.join(directory, f"former-{_timestamp.format_timestamp()}")

@@ -24,6 +24,8 @@ from typing import Any
 
 NAME = re.compile(r"\d{8}T\d{6}Z\.db")
 UPLOAD_NAME = re.compile(rf"({NAME.pattern})(\.[0-9a-f]+\.bin)?")
+# In the directory of the snapshots. It has the name of the oldest upload that this member may delete, or nothing for any.
+FIRST_UPLOAD_FILE = ".first-upload"
 TAG_LENGTH = 32
 # The format of the backend crypt of rclone.
 HEADER_BYTES = 32
@@ -116,8 +118,23 @@ def send(config: dict[str, Any], path: str, sizes: dict[str, int]) -> None:
     sys.stdout.write(f"{path} is uploaded.\n")
 
 
-def delete_expired(config: dict[str, Any], files: Iterable[str], *, newest: str) -> None:
-    snapshots = {match[0]: match[1] for match in map(UPLOAD_NAME.fullmatch, files) if match}
+def find_first_upload(directory: str, *, snapshots: list[str], files: Iterable[str]) -> str:
+    """Return where the uploads of this member begin. Earlier ones may be all that is left of a former cluster."""
+    path = os.path.join(directory, FIRST_UPLOAD_FILE)
+    with contextlib.suppress(FileNotFoundError), open(path, encoding="utf-8") as file:
+        return file.read()
+    has_uploaded_before = any(name.startswith(tuple(snapshots)) for name in files)
+    first = "" if has_uploaded_before else snapshots[0]
+    with open(f"{path}.new", "w", encoding="utf-8") as file:
+        file.write(first)
+        file.flush()
+        os.fsync(file.fileno())
+    os.replace(f"{path}.new", path)
+    return first
+
+
+def delete_expired(config: dict[str, Any], files: Iterable[str], *, first: str, newest: str) -> None:
+    snapshots = {match[0]: match[1] for match in map(UPLOAD_NAME.fullmatch, files) if match and match[1] >= first}
     expired = select_snapshots({*snapshots.values(), newest})[: -config["keep"]] if config["keep"] else []
     for file, snapshot in snapshots.items():
         if snapshot in expired and snapshot != newest:
@@ -144,11 +161,12 @@ def upload(directory: str, config: dict[str, Any]) -> None:
     if not snapshots:
         return
 
+    first = find_first_upload(directory, snapshots=snapshots, files=sizes)
     newest = snapshots[-1]
     path = os.path.join(directory, newest)
     send(config, path, sizes)
     write_metrics(os.path.getmtime(path))
-    delete_expired(config, sizes, newest=newest)
+    delete_expired(config, sizes, first=first, newest=newest)
 
 
 def main() -> int:

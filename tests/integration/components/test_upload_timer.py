@@ -175,7 +175,7 @@ def test_failed_upload_keeps_nothing_back_and_stops_no_run(member, team, key, ch
     configure(member, {**key, **change})
     name, state = save_and_upload(member)
     assert (state, list_files(team)) == ("failed", before)
-    assert all(re.fullmatch(r"\w+\.db", file) for file in member.ssh(f"ls -A {SNAPSHOTS}").split())
+    assert all(re.fullmatch(r"\w+\.db|\.first-upload", file) for file in member.ssh(f"ls -A {SNAPSHOTS}").split())
     journal = member.ssh("journalctl --no-pager")
     assert "'rclone lsf' has failed" in journal
     assert {**key, **change}["secret_access_key"] not in journal

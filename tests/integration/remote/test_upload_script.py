@@ -128,6 +128,7 @@ def test_control_node_sends_lists_fetches_and_deletes(team, gateway, tmp_path):
 def test_control_node_opens_what_a_member_has_uploaded_once(upload, team, tmp_path, capsys):
     name = f"members/{tmp_path.name}/{SNAPSHOTS[1]}"
     team.write(f"members/{tmp_path.name}/{SNAPSHOTS[0]}", b"of an earlier version")
+    (tmp_path / SNAPSHOTS[0]).write_bytes(b"of an earlier version")
     content = os.urandom(200_000)
     for _time in range(2):
         assert upload(SNAPSHOTS[1], endpoint=team.settings["endpoint"], content=content) == [SNAPSHOTS[1]]
@@ -138,6 +139,13 @@ def test_control_node_opens_what_a_member_has_uploaded_once(upload, team, tmp_pa
     store.download(store.require(name), tmp_path / "fetched")
     assert (tmp_path / "fetched").read_bytes() == content
     assert content[:100] not in team.read(store.require(name).file)
+
+
+def test_new_host_deletes_no_upload_of_a_former_one(upload, team, tmp_path):
+    former = "20250601T000000Z.db"
+    team.write(f"members/{tmp_path.name}/{former}", b"of a former cluster")
+    for snapshot in SNAPSHOTS:
+        assert sorted(upload(snapshot, endpoint=team.settings["endpoint"])) == [former, snapshot]
 
 
 def test_large_snapshots_are_sent_in_parts(upload, team, tmp_path, monkeypatch):

@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _rotation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _pki_summary, _validation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._former_cluster import Traces
 from tests import observations
 
 from .masters import SETTINGS, answer, keys, make
@@ -354,3 +355,27 @@ def test_newer_keys_do_not_hide_older_ones_from_a_restore(world):
     result = validate(answers, world["keys"], stages={"etcd": {"stage": "add", "new": "other"}}).decide("restore")
     assert [finding.kind for finding in result.accepted] == [Kind.NEWER_KEYS]
     assert [finding.kind for finding in result.refusals] == [Kind.OLDER_KEYS]
+
+
+@pytest.mark.parametrize(
+    ("answers", "traces", "is_lost"),
+    [
+        pytest.param({}, Traces(), False, id="first build"),
+        pytest.param({}, Traces(record="cluster_versions.txt"), True, id="record"),
+        pytest.param({}, Traces(snapshot="a.db"), True, id="snapshot"),
+        pytest.param(
+            {"m2": {**EMPTY, "components": ["etcd"]}}, Traces(snapshot="a.db"), False, id="one member is left"
+        ),
+        pytest.param({"m2": DEAD}, Traces(snapshot="a.db"), False, id="one master may be left"),
+        pytest.param(
+            {"m1": {**EMPTY, "digests": {_host_report.STATIC_API_SERVER: "0"}}},
+            Traces(record="cluster_versions.txt"),
+            False,
+            id="surveyed cluster of kubeadm",
+        ),
+    ],
+)
+def test_lost_cluster_stops_a_build_but_no_restore(world, answers, traces, is_lost):
+    validation = validate(answers, world["keys"], traces=traces)
+    assert (Kind.LOST_CLUSTER in refused(validation)) == is_lost
+    assert refused(validation, "restore") == refused(validation, "reset") == []
