@@ -64,6 +64,7 @@ class ActionModule(_host_action.HostAction):
     def _ensure_certificates(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         certificates, trust = _model.parse(arguments["certificates"], arguments["trust"])
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
+        certificates = tuple(_certificate_plan.limit_lifetime(certificate, store) for certificate in certificates)
         observation, contacted = self._observe([*certificates, *trust], task_vars)
         _foreign_certificates.refuse(store, {task_vars.get("inventory_hostname", ""): observation["certificates"]})
 
@@ -276,9 +277,9 @@ def _sign(
         addresses=certificate.addresses,
         usages=certificate.usages,
     )
-    content = store.sign(
-        certificate.authority, subject, public_key=public_key, csr=csr, life=datetime.timedelta(days=certificate.days)
-    )
+    # No certificate outlives its CA.
+    life = datetime.timedelta(days=certificate.days or _model.MAX_DAYS)
+    content = store.sign(certificate.authority, subject, public_key=public_key, csr=csr, life=life)
     return {"content": content, "public_key": _x509.hash_public_key(public_key), "rekey": request["new_key"]}
 
 

@@ -192,7 +192,9 @@ def _list_backup_files(backup_directory: str | None) -> list[str]:
 def _build_settings(
     arguments: Mapping[str, Any], task_vars: Mapping[str, Any], topology: Topology
 ) -> _status_model.StatusSettings:
-    renewal_seconds = _pki_plan.compute_renewal_window(arguments["certificate_days"], arguments["renew_before_days"])
+    # Even by default some last a year: those of an external signer, and those of earlier versions.
+    certificate_days = arguments["certificate_days"] or _pki_model.YEAR_DAYS
+    renewal_seconds = _pki_plan.compute_renewal_window(certificate_days, arguments["renew_before_days"])
     master_variables = _ansible.get_raw_variables(task_vars["hostvars"], topology["masters"][0])
     return _status_model.StatusSettings(
         inventory=_failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or []),

@@ -78,13 +78,18 @@ def _suggest_timers(topology: _cluster_topology.Topology, task_vars: Mapping[str
     pems = [entry["pem"] for master in masters.values() for entry in master.get("certificates", {}).values()]
     contents = [_x509.read_content(pem or "", ()) for pem in pems]
     expiries = [content.not_after for content in contents if content]
-    validity = time.strftime("valid until %Y-%m-%d; ", time.gmtime(min(expiries))) if expiries else ""
+    expiry = time.strftime("%Y-%m-%d", time.gmtime(min(expiries))) if expiries else ""
+    validity = f"valid until {expiry}; " if expiry else ""
     timers = _timers.find_timers(task_vars.get("ansible_inventory_sources") or [])
     schedule_renewal = _format_command("quorate.kubernetes.schedule_renewal --become", task_vars)
     schedule_backup = _format_command("quorate.kubernetes.schedule_backup --become", task_vars)
+    renewal = _timers.describe_renewal(timers.renewal, remedy=schedule_renewal)
+    authorities = task_vars["hostvars"][topology["masters"][0]].get("ansible_facts", {}).get("pki_authorities", {})
+    if expiry in [authority.get("not_after") for authority in authorities.values()]:
+        renewal = _timers.NO_RENEWAL_NEEDED
     members_upload = "uploads" in topology["remote"]
     return [
-        f"Certificates: {validity}{_timers.describe_renewal(timers.renewal, remedy=schedule_renewal)}",
+        f"Certificates: {validity}{renewal}",
         f"Backups: {_timers.describe_backup(timers.backup, members_upload=members_upload, remedy=schedule_backup)}",
     ]
 

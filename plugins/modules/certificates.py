@@ -99,6 +99,7 @@ options:
       days:
         description:
           - Validity in days. It never exceeds that of the CA.
+          - With V(0) the certificate lasts as long as the CA, or a year if that has an external signer.
         type: int
         default: 365
       key_type:
@@ -189,9 +190,9 @@ options:
     default: false
   renew_before_days:
     description:
-      - Renew a certificate this many days before it expires, but never before two thirds of its validity have passed.
+      - Renew a certificate this many days before it expires, but never before half of its validity has passed.
     type: int
-    default: 60
+    default: 1825
   retired:
     description:
       - Paths of certificates and bundles that the host no longer uses. Paths that are also in O(certificates) or O(trust) are ignored.

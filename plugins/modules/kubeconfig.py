@@ -78,9 +78,9 @@ options:
     default: 365
   renew_before_days:
     description:
-      - Renew the certificate this many days before it expires, but never before two thirds of its validity have passed.
+      - Renew the certificate this many days before it expires, but never before half of its validity has passed.
     type: int
-    default: 60
+    default: 1825
   renew_only:
     description:
       - Whether to apply no other change. If the certificate expires soon, it is renewed with the same user and groups. A missing file is not written.

@@ -37,7 +37,7 @@ options:
     default: 0
   certificate_days:
     description:
-      - Lifetime of the certificates of hosts.
+      - Lifetime of the certificates of hosts. V(0) stands for that of their CA.
     type: int
     default: 365
   checksum_file:
@@ -72,7 +72,7 @@ options:
     description:
       - Days before its expiry when a certificate is renewed. If half of this time is over, the report has a warning.
     type: int
-    default: 60
+    default: 1825
   wait:
     description:
       - Seconds to wait until nothing is broken. The module pauses for a part of this time, and returns C(again=true). The host of the task joins the

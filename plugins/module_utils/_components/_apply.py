@@ -137,6 +137,8 @@ class ComponentOnHost:
         """Wait until the component is ready, make its repairs, and update its record."""
         if not self.started_at and any(step.target == self._component.protection_path for step in self.steps):
             _units.apply_oom_score(self.service)
+        if not self.started_at and self._component.state == _model.STARTED:
+            self._start_written_timers()
         if wait and self._component.state == _model.STARTED:
             self._wait_ready()
         # Each start may need repairs, but only once the component is ready.
@@ -144,6 +146,13 @@ class ComponentOnHost:
         if needs_repair:
             _drift.repair(self._component.name)
         self._record_result()
+
+    def _start_written_timers(self) -> None:
+        """Start the timers among the files of a running component. Its unit pulls them in only when it starts."""
+        for step in self.steps:
+            directory, _slash, name = step.target.rpartition("/")
+            if step.verb == "write" and directory == _model.UNIT_DIRECTORY and name.endswith(".timer"):
+                _units.systemctl("restart", name)
 
     def roll_back(self, error: Exception) -> Exception:
         """Roll back the component if it ran before.

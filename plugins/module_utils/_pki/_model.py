@@ -21,7 +21,11 @@ USAGES = ("server", "client")
 # A CA that expires within a day is refused when it has to sign. 100 years is an arbitrary upper limit.
 MIN_CA_DAYS = 2
 MAX_DAYS = 36500
-RENEW_BEFORE_DAYS = 60
+AS_LONG_AS_CA = 0
+"""The lifetime of a certificate that expires together with its CA."""
+YEAR_DAYS = 365
+RENEW_BEFORE_DAYS = 1825
+"""Half of ten years. A shorter certificate is renewed after half of its own lifetime."""
 COMPONENTS = (
     "etcd",
     "flannel",
@@ -72,7 +76,7 @@ class Certificate:
         usages: extended key usages, of USAGES.
         owner: user that owns certificate and key.
         group: group that owns them.
-        days: lifetime of a new certificate.
+        days: lifetime of a new certificate, or AS_LONG_AS_CA.
         key_type: one of KEY_TYPES.
     """
 
@@ -135,7 +139,7 @@ def parse_certificate(entry: Mapping[str, Any]) -> Certificate:
             usages=_sort_unique(_check_choice("usages", usage, USAGES) for usage in entry.get("usages") or []),
             owner=owner,
             group=_check_pattern("group", entry.get("group") or owner, _OWNER),
-            days=_check_days("days", 365 if entry.get("days") is None else entry["days"]),
+            days=_check_days("days", YEAR_DAYS if entry.get("days") is None else entry["days"]),
             key_type=_check_choice("key_type", entry.get("key_type") or KEY_TYPES[0], KEY_TYPES),
         )
     except CertificateError as error:
@@ -213,8 +217,8 @@ def _check_boolean(field: str, value: Any) -> bool:
 
 
 def _check_days(field: str, value: Any) -> int:
-    if isinstance(value, bool) or not str(value).isdigit() or int(value) < 1:
-        raise CertificateError(f"{field} cannot be {value!r}. Give a number of days above 0.")
+    if isinstance(value, bool) or not str(value).isdigit():
+        raise CertificateError(f"{field} cannot be {value!r}. Give a number of days, or 0 for the lifetime of the CA.")
     return int(value)
 
 

@@ -246,6 +246,7 @@ class WorkerDefinition:
     def _has_certificates(self, worker: Worker) -> bool:
         entries = worker.fill_placeholders(json.dumps(self._pki["certificates"]))
         certificates, trust = _pki_model.parse(entries, self._pki["trust"])
+        certificates = tuple(_certificate_plan.limit_lifetime(certificate, self._store) for certificate in certificates)
         planner = _certificate_plan.Planner(
             self._store, worker.observation, renew_before_days=self._pki["renew_before_days"], renew=self._pki["renew"]
         )

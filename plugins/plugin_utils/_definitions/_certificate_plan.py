@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import hashlib
 import time
 from collections.abc import Iterable, Sequence
@@ -99,6 +100,13 @@ class Planner:
         if not file:
             return None
         return _plan.FileAttributes(digest=file["digest"], mode=file["mode"], owner=file["owner"], group=file["group"])
+
+
+def limit_lifetime(certificate: _model.Certificate, store: _authority.AuthorityStore) -> _model.Certificate:
+    """Ask an external signer for a year unless the user has chosen a lifetime, because its policy may allow no more."""
+    if certificate.days == _model.AS_LONG_AS_CA and store.find_external_signer(certificate.authority):
+        return dataclasses.replace(certificate, days=_model.YEAR_DAYS)
+    return certificate
 
 
 def build_trust_bundle(store: _authority.AuthorityStore, trust: _model.TrustBundle) -> str:

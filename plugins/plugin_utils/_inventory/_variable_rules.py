@@ -256,7 +256,7 @@ RULES: Mapping[str, ValueRule] = {
     "pki_authority_days": _require_range("a number of days", _pki_model.MIN_CA_DAYS, _pki_model.MAX_DAYS),
     "pki_backup_schedule": ValueRule("a systemd OnCalendar expression, such as daily,", is_calendar),
     "pki_backup_unit": _require_pattern("a name of a unit, such as quorate-backup,", _UNIT),
-    "pki_certificate_days": _DAYS,
+    "pki_certificate_days": _require_range("a number of days", 0, _pki_model.MAX_DAYS),
     "pki_passphrase": _PASSPHRASE,
     "pki_renew": ValueRule(f"{_pki_model.ALL}, or one or more of {', '.join(_pki_model.COMPONENTS)}", _are_renewable),
     "pki_renew_before_days": _DAYS,

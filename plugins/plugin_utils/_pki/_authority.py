@@ -210,6 +210,7 @@ class AuthorityStore:
             fingerprint=_x509.fingerprint(chain[0]),
             chain=tuple(_x509.fingerprint(entry) for entry in _select_intermediates(chain)),
             not_after=chain[0].not_valid_after_utc.timestamp(),
+            can_sign=not self.is_without_key(authority),
         )
 
     def problems(self) -> Iterator[str]:

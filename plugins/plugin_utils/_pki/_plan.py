@@ -13,6 +13,7 @@ import time
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import (
+    AS_LONG_AS_CA,
     CERTIFICATE_MODE,
     KEY_MODE,
     Certificate,
@@ -60,11 +61,13 @@ class Issuer:
         fingerprint: digest of the CA certificate.
         chain: digests of the intermediate certificates that a server has to send with its own.
         not_after: expiry, in seconds since the epoch.
+        can_sign: whether it has a key or an external signer.
     """
 
     fingerprint: str
     chain: tuple[str, ...]
     not_after: float
+    can_sign: bool = True
 
 
 @dataclasses.dataclass(frozen=True)
@@ -126,8 +129,8 @@ class CertificateStep:
 
 
 def compute_renewal_window(days: float, renew_before_days: float) -> float:
-    """Return how many seconds before its expiry a certificate is renewed: at most a third of its lifetime."""
-    return min(renew_before_days, days / 3) * DAY
+    """Return how many seconds before its expiry a certificate is renewed: at most half of its lifetime."""
+    return min(renew_before_days, days / 2) * DAY
 
 
 def expires_soon(not_after: float, *, days: float, renew_before_days: float, issuer_ends: float, now: float) -> bool:
@@ -308,7 +311,13 @@ def describe_expiry(
 def describe_wrong_lifetime(
     content: CertificateContent, issuer: Optional[Issuer], *, days: int, renew_before_days: float, now: float
 ) -> str:
-    """Say that a certificate expires soon, or later than wanted. Otherwise return an empty string."""
+    """Say that a certificate expires soon, or at another time than wanted. Otherwise return an empty string."""
+    if days == AS_LONG_AS_CA:
+        # A CA without a key has to stay usable until a rotation has replaced it.
+        if issuer and issuer.can_sign and issuer.not_after > max(content.not_after, now):
+            verb = "expired" if content.not_after <= now else "expires"
+            return f"{verb} on {format_date(content.not_after)}, before its CA"
+        return describe_expiry(content, issuer, days=content.days, renew_before_days=renew_before_days, now=now)
     if content.not_after - now > (days + 1) * DAY:
         return f"would be valid until {format_date(content.not_after)}, but {days} days are wanted"
     return describe_expiry(content, issuer, days=days, renew_before_days=renew_before_days, now=now)

@@ -23,6 +23,8 @@ _INVENTORY_OPTION = re.compile(
     r" (?:--inventory[= ]|-i ?)(/.*?)(?= --?[a-z]| quorate\.| /\S+\.ya?ml(?: |$)| ;|$)", re.M
 )
 
+NO_RENEWAL_NEEDED = "they last as long as their CA"
+
 
 @dataclasses.dataclass(frozen=True)
 class Timers:

@@ -50,7 +50,9 @@ def check_host_certificates(facts: ClusterFacts) -> Iterator[StatusFinding]:
         # Only site also starts components that have stopped because of it.
         yield _build_finding(facts, expired, state=BROKEN, others="cannot be used either", playbook="site")
     threshold = facts.now + facts.settings.certificate_seconds
-    expiring = [certificate for certificate in certificates if facts.now < certificate.not_after < threshold]
+    # No renewal helps a certificate that expires with its CA. check_cas reports that.
+    renewable = [certificate for certificate in certificates if certificate.not_after not in facts.authorities.values()]
+    expiring = [certificate for certificate in renewable if facts.now < certificate.not_after < threshold]
     if expiring:
         yield _build_finding(facts, expiring, state=WARNING, others="soon after it", playbook="renew_certificates")
 

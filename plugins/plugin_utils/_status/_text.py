@@ -81,6 +81,8 @@ def _format_schedules(report: StatusReport) -> list[str]:
     if not certificate:
         return []
     renewal = _timers.describe_renewal(report["timers"]["renewal"], remedy="run the playbook schedule_renewal")
+    if certificate["expires"] in report["authorities"].values():
+        renewal = _timers.NO_RENEWAL_NEEDED
     backup = _timers.describe_backup(
         report["timers"]["backup"],
         members_upload=bool(report["timers"]["upload"]),

@@ -48,6 +48,15 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is not synchronized."
           runbook_url: docs/alerts.md#clocknotsynchronized
+      - alert: CertificateAuthorityExpires
+        expr: >-
+          min by (path) (quorate_certificate_not_after_seconds{path=~".*[/-]ca.crt"}) - time() < 90 * 86400
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The CA in {{ $labels.path }} expires in less than 90 days. The cluster stops then."
+          runbook_url: docs/alerts.md#certificateauthorityexpires
       - alert: CertificateExpires
         expr: >-
           quorate_certificate_not_after_seconds - time() < 30 * 86400

@@ -9,10 +9,13 @@ pki_passphrase: ""
 # Whether a CI job or AWX may write CAs and keys to its workspace, although the cluster has no backup storage.
 pki_allow_workspace: false
 
-# Days that certificates and CAs are valid, and days before its expiry when a certificate is renewed.
-pki_certificate_days: 365
+# Days that certificates and CAs are valid. With 0, the certificates of hosts last as long as their CA.
+# Those of an external signer and the kubeconfigs of administrators then last a year.
+pki_certificate_days: 0
 pki_authority_days: 3650
-pki_renew_before_days: 60
+
+# Days before its expiry when a certificate is renewed, but never before half of its lifetime.
+pki_renew_before_days: 1825
 
 # Certificates that the playbook renew_certificates renews although they do not expire soon: all, or components such as kubelet.
 pki_renew: []

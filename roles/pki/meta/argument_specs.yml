@@ -25,13 +25,14 @@ argument_specs:
       pki_certificate_days:
         description:
           - Days that certificates are valid, but never longer than their CA.
+          - With V(0), those of hosts last as long as their CA. Those of an external signer and the kubeconfigs of administrators then last a year.
         type: int
-        default: 365
+        default: 0
       pki_renew_before_days:
         description:
-          - Days before its expiry when a certificate is renewed, but never before two thirds of its lifetime.
+          - Days before its expiry when a certificate is renewed, but never before half of its lifetime.
         type: int
-        default: 60
+        default: 1825
       pki_renew:
         description:
           - Certificates that the playbook C(renew_certificates) renews although they do not expire soon. Set it for one run only, as an extra variable.

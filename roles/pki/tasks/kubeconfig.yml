@@ -10,7 +10,8 @@
     other_servers: "{{ cluster_topology.api.servers }}"
     cluster_name: "{{ cluster_topology.label or cluster_topology.name }}"
     qualify_user: "{{ cluster_topology.label | length > 0 }}"
-    days: "{{ pki_certificate_days }}"
+    # A file of a person is easily copied, so by default it does not last as long as the CA.
+    days: "{{ pki_certificate_days | int or 365 }}"
     renew_before_days: "{{ pki_renew_before_days }}"
     renew_only: "{{ __pki_renew_only }}"
     pki_directory: "{{ pki_directory }}"

@@ -29,7 +29,7 @@ def test_cluster_without_certificates_fails_and_names_site(cluster):
 
 def test_new_host_is_named_and_fails_only_a_run_of_its_own(cluster):
     built = cluster.playbook("site").ok()
-    assert re.search(r"Certificates: valid until \d{4}-\d\d-\d\d; no timer .*schedule_renewal", built.output)
+    assert re.search(r"Certificates: valid until \d{4}-\d\d-\d\d; they last as long as their CA", built.output)
     assert re.search(r"Backups: no timer .*schedule_backup", built.output)
     [new] = cluster.add_workers(1)
     run = cluster.playbook("renew_certificates", "--extra-vars=pki_renew=kubelet").ok()

@@ -47,12 +47,15 @@ tests:
       - {series: 'quorate_backup_time_seconds{instance="m1"}', values: 0x500}
       - {series: 'quorate_certificate_not_after_seconds{path="/a.crt"}', values: 2600000x500}
       - {series: 'quorate_certificate_not_after_seconds{path="/b.crt"}', values: 9000000x500}
+      - {series: 'quorate_certificate_not_after_seconds{path="/pki/ca.crt"}', values: 7000000x500}
+      - {series: 'quorate_certificate_not_after_seconds{path="/pki/etcd-ca.crt"}', values: 9000000x500}
       - {series: 'quorate_component_active{name="etcd"}', values: 1x500}
       - {series: 'quorate_component_active{name="flanneld"}', values: 0x500}
     promql_expr_test:
       - expr: count by (alertname, name, path) (ALERTS{alertstate="firing"})
         eval_time: 30h
         exp_samples:
+          - {labels: '{alertname="CertificateAuthorityExpires", path="/pki/ca.crt"}', value: 1}
           - {labels: '{alertname="CertificateExpires", path="/a.crt"}', value: 1}
           - {labels: '{alertname="ComponentDown", name="flanneld"}', value: 1}
       - expr: count by (alertname) (ALERTS{alertname="EtcdSnapshotOld", alertstate="firing"})

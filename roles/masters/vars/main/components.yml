@@ -53,7 +53,7 @@ __masters_kubernetes_components:
         mode: "0700"
         owner: kube-apiserver
     files: >-
-      {{ __masters_api_server_files + (__masters_pool_api_server_files if cluster_topology.pools else [])
+      {{ __masters_api_server_files + __masters_loopback_files + (__masters_pool_api_server_files if cluster_topology.pools else [])
       + (__masters_member_files if 'etcd_balancer' in __masters_self.kinds else []) }}
     watch:
       - /etc/kubernetes/pki/etcd-ca.crt

@@ -68,7 +68,7 @@ def test_addresses_in_dns_become_canonical_addresses() -> None:
         pytest.param({"addresses": ["10.0.0.300"]}, "dns cannot be '10.0.0.300'", id="invalid address"),
         pytest.param({"usages": ["both"]}, "Choose among server, client", id="usage"),
         pytest.param({"owner": "$(id)"}, "owner cannot be", id="owner"),
-        pytest.param({"days": 0}, "Give a number of days", id="no validity"),
+        pytest.param({"days": -1}, "Give a number of days", id="negative validity"),
         pytest.param({"days": True}, "Give a number of days", id="validity that is no number"),
         pytest.param({"key_type": "dsa"}, "Choose among ecdsa-p256", id="key type"),
         pytest.param({"comon_name": "x"}, "has no comon_name", id="misspelt"),

@@ -144,7 +144,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "pki_admin_name": (["admin", "Jane Doe", "a" * 64], ["", "a" * 65, "a\nb"]),
     "pki_archive_passphrase": (["", "correct horse battery"], ["correct horse"]),
     "pki_authority_days": ([2, 3650, 36500], [-1, 0, 1, 36501]),
-    "pki_certificate_days": ([1, 365, 36500], [-1, 0, 36501]),
+    "pki_certificate_days": ([0, 1, 365, 36500], [-1, 36501]),
     "pki_passphrase": (["", "a" * 16], ["a" * 15, None]),
     "pki_renew": (
         ["all", "kubelet", "kubelet, etcd", "", [], ["etcd", "kube-proxy"]],

@@ -254,8 +254,9 @@ def test_certificate_of_another_user_is_not_renewed(changes: dict[str, Any], pro
     [
         pytest.param(61, 365, 60, 3000, False, id="valid for long enough"),
         pytest.param(59, 365, 60, 3000, True, id="expires soon"),
-        pytest.param(15, 30, 60, 3000, False, id="short validity, before two thirds have passed"),
-        pytest.param(9, 30, 60, 3000, True, id="short validity, expires soon"),
+        pytest.param(16, 30, 60, 3000, False, id="short validity, before half has passed"),
+        pytest.param(14, 30, 60, 3000, True, id="short validity, after half of it"),
+        pytest.param(180, 365, c.RENEW_BEFORE_DAYS, 3000, True, id="by default after half a year"),
         pytest.param(10, 365, 60, 10, False, id="CA expires at the same time"),
         pytest.param(10, 365, 60, 20, True, id="CA expires a little later"),
         pytest.param(-1, 365, 60, -1, False, id="CA expired too"),
@@ -295,3 +296,19 @@ def test_existing_certificate_is_replaced_if_the_ca_does_not_exist_yet() -> None
 def test_bundle(file: Optional[p.FileAttributes], digest: Optional[str], reasons: Optional[tuple[str, ...]]) -> None:
     step = p.plan_trust(c.parse_trust({"path": "/etc/ca.crt", "authorities": ["etcd"]}), file, digest)
     assert (step.reasons if step else None) == reasons
+
+
+@pytest.mark.parametrize(
+    ("days_left", "issuer", "renews"),
+    [
+        pytest.param(364, ISSUER, True, id="issued by an earlier version"),
+        pytest.param(3000, ISSUER, False, id="expires with its CA"),
+        pytest.param(10, dataclasses.replace(ISSUER, not_after=NOW + 10 * p.DAY), False, id="CA expires soon"),
+        pytest.param(364, dataclasses.replace(ISSUER, can_sign=False), False, id="key of the CA is lost"),
+    ],
+)
+def test_certificate_that_lasts_as_long_as_its_ca(days_left: int, issuer: p.Issuer, renews: bool) -> None:
+    wanted = c.parse_certificate({**ENTRY, "days": 0})
+    step = plan(content(not_after=NOW + days_left * p.DAY), wanted=wanted, issuer=issuer)
+    assert bool(step) is renews
+    assert not (step and step.rekey)
