@@ -126,6 +126,7 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.masters
         tasks_from: authorization
+      vars: {__masters_planned_bans: "{{ remove_plan.bans }}"}
       when: remove_compromised | bool
 
     - name: Delete the API objects of the banned hosts
@@ -283,6 +284,30 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    # After the drain, for which a kubelet needs the API. Before the deletion, or it could register again.
+    - name: Ban the nodes that could not be reset
+      when: __remove_bans_after_drain | bool
+      block:
+        - name: Record their bans for later runs
+          ansible.builtin.import_role:
+            name: quorate.kubernetes.remove
+            tasks_from: record
+          # One record for the cluster.
+          run_once: true
+
+        - name: Add their bans to the API servers
+          ansible.builtin.import_role:
+            name: quorate.kubernetes.masters
+            tasks_from: authorization
+          vars: {__masters_planned_bans: "{{ remove_plan.bans }}"}
+
+        - name: Delete their API objects
+          ansible.builtin.import_role:
+            name: quorate.kubernetes.remove
+            tasks_from: expel
+          # Any master can do it.
+          run_once: true
+
     - name: Delete the nodes
       ansible.builtin.import_role:
         name: quorate.kubernetes.remove

@@ -6,6 +6,7 @@ scenario:
     - create
     - converge
     - verify
+    - verify last
     - verify ../shared/secrets
     - destroy
 verifier:

@@ -64,7 +64,8 @@ class ActionModule(_host_action.HostAction):
     def _ensure_certificates(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         certificates, trust = _model.parse(arguments["certificates"], arguments["trust"])
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
-        certificates = tuple(_certificate_plan.limit_lifetime(certificate, store) for certificate in certificates)
+        bans = _bans.find(task_vars, store)
+        certificates = _certificate_plan.complete_certificates(certificates, store=store, bans=bans)
         observation, contacted = self._observe([*certificates, *trust], task_vars)
         _foreign_certificates.refuse(store, {task_vars.get("inventory_hostname", ""): observation["certificates"]})
 

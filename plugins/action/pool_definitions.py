@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
+    _bans,
     _component_definitions,
     _placeholders,
     _pool_definitions,
@@ -87,7 +88,10 @@ class ActionModule(_base.Action):
             topology = {**topology, "leaving": {}}
         objects = [
             _objects.build_approver_config(
-                topology, forget_after=arguments["forget_after"], flannel_prefix=arguments["flannel_prefix"]
+                topology,
+                forget_after=arguments["forget_after"],
+                flannel_prefix=arguments["flannel_prefix"],
+                banned=_bans.find(task_vars, store).lines,
             )
         ]
         revisions = {}

@@ -11,7 +11,10 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan
 
@@ -27,6 +30,7 @@ class ActionModule(_base.LocalAction):
         "force": {"type": "bool", "default": False},
         "hosts": {"type": "list", "elements": "str", "default": []},
         "members": {"type": "list", "elements": "str", "default": []},
+        "pki_directory": {"type": "path"},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -53,7 +57,17 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused("\n".join(["Nothing was changed.", *plan.problems]))
         for line in plan.sentences:
             self._display.display(line)
+        banned = [to_node_name(name) for name in plan.banned]
+        bans = _bans.plan_lines(
+            banned,
+            verb=_expulsion.EXPELLED if request.compromised else _expulsion.REMOVED,
+            nodes=[node["name"] for node in state.nodes],
+            directory=topology["directory"],
+            store=_authority.AuthorityStore(arguments["pki_directory"] or f"{topology['directory']}/pki"),
+        )
         return {
+            "banned": banned,
+            "bans": bans,
             "members": list(plan.members),
             "drained": [{"name": to_node_name(name)} for name in plan.drained],
             "deleted": [{"name": to_node_name(name)} for name in plan.deleted],

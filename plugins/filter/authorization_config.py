@@ -16,8 +16,8 @@ options:
   _input:
     description:
       - Names of the expelled hosts. The list may be empty.
-    type: list
-    elements: str
+      - Or the result of the lookup P(quorate.kubernetes.expelled_hosts#lookup), which also has the hosts that were removed without a reset.
+    type: raw
     required: true
   unreachable:
     description:
@@ -36,14 +36,20 @@ _value:
   type: dict
 """
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
 
 
 def authorization_config(_input: Collection[str], *, unreachable: str) -> dict[str, Any]:
-    return _authorization.build_authorization_config([str(name) for name in _input], unreachable=unreachable)
+    if not isinstance(_input, Mapping):
+        return _authorization.build_authorization_config([str(name) for name in _input], unreachable=unreachable)
+    bans = _expulsion.parse("\n".join(_input.values()))
+    expelled = [ban.host for ban in _expulsion.select_expelled(bans)]
+    revocations = _authorization.list_revocations(bans)
+    return _authorization.build_authorization_config(expelled, unreachable=unreachable, revocations=revocations)
 
 
 class FilterModule:

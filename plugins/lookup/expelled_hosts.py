@@ -26,6 +26,12 @@ options:
     type: list
     elements: str
     default: []
+  planned:
+    description:
+      - Internal. Lines that this run adds to the record. In check mode the file does not get them.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -60,7 +66,9 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         store = _authority.AuthorityStore(str(terms[0]))
         try:
-            bans = _bans.find(variables or {}, store, files=self.get_option("files"))
+            bans = _bans.find(
+                variables or {}, store, files=self.get_option("files"), planned=self.get_option("planned")
+            )
             return [dict(bans.lines)]
         except (_authority.AuthorityError, _local.LocalError, _record.RecordError) as error:
             raise AnsibleLookupError(str(error)) from error

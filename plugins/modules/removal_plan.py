@@ -11,7 +11,7 @@ short_description: Internal. Plan the removal of hosts from a cluster
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Decides which etcd members are removed in which order, and which nodes are drained and deleted. It prints the plan.
+  - Decides which etcd members are removed in which order, and which nodes are drained, banned and deleted. It prints the plan.
   - The module fails if the cluster needs one of the hosts, or if it does not know one of them.
   - Reads the members from C(remove_etcd), the registered result of M(quorate.kubernetes.etcd_info). Reads the nodes from C(remove_nodes), that of
     M(quorate.kubernetes.nodes_info).
@@ -55,6 +55,10 @@ options:
     type: list
     elements: str
     default: []
+  pki_directory:
+    description:
+      - Directory of the CAs. A ban ends when the Kubernetes CA expires. By default C(pki) in the cluster directory.
+    type: path
 """
 
 EXAMPLES = "# Only the playbooks of the collection call this module."

@@ -28,6 +28,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _mo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
+    _bans,
     _binaries,
     _certificate_plan,
     _component_definitions,
@@ -97,7 +98,7 @@ def find_unchanged(action: ActionBase, task_vars: Mapping[str, Any], *, hosts: I
         questions: set[_views.Question] = set()
         stand_in = build_stand_in(action, task_vars, workers, settings=json.loads(settings), questions=questions)
         try:
-            definition = WorkerDefinition(action, stand_in)
+            definition = WorkerDefinition(action, stand_in, task_vars)
         except ERRORS:
             definition = None
         # The first worker was the model. Those with other answers need another evaluation, which may ask more.
@@ -228,11 +229,12 @@ class OwnTemplates(_in_roles.RoleTemplates):
 class WorkerDefinition:
     """The components, certificates and binaries that the roles want on all workers of a stand-in."""
 
-    def __init__(self, action: ActionBase, stand_in: _stand_in.StandIn) -> None:
+    def __init__(self, action: ActionBase, stand_in: _stand_in.StandIn, task_vars: Mapping[str, Any]) -> None:
         self._action = action
         self._components_json = json.dumps(stand_in.render_components())
         self._pki = stand_in.evaluate_certificate_arguments()
         self._store = _authority.AuthorityStore(self._pki["pki_directory"])
+        self._bans = _bans.find(task_vars, self._store)
         self._artifacts = stand_in.evaluate_artifact_arguments()
         self._has_binaries_cache: dict[str, bool] = {}
 
@@ -246,7 +248,7 @@ class WorkerDefinition:
     def _has_certificates(self, worker: Worker) -> bool:
         entries = worker.fill_placeholders(json.dumps(self._pki["certificates"]))
         certificates, trust = _pki_model.parse(entries, self._pki["trust"])
-        certificates = tuple(_certificate_plan.limit_lifetime(certificate, self._store) for certificate in certificates)
+        certificates = _certificate_plan.complete_certificates(certificates, store=self._store, bans=self._bans)
         planner = _certificate_plan.Planner(
             self._store, worker.observation, renew_before_days=self._pki["renew_before_days"], renew=self._pki["renew"]
         )

@@ -10,10 +10,12 @@ because a compromised worker could otherwise lock other hosts out.
 from __future__ import annotations
 
 import dataclasses
+import datetime
 import time
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
@@ -27,21 +29,32 @@ HOW_TO_LIFT = f"To lift a ban, write its line into {_expulsion.FILE} with the cu
 
 @dataclasses.dataclass(frozen=True)
 class Bans:
-    """All expelled hosts of a cluster.
+    """All banned hosts of a cluster.
 
     Attributes:
         directory: the directory of the record.
         lines: the line of each host that has to be refused, sorted by name.
         unrecorded: those that only masters know.
+        revocations: the users whose new certificates need a group, each with its time. A ban that has ended counts too,
+            because a master may not know that yet.
     """
 
     directory: str
     lines: Mapping[str, str]
     unrecorded: tuple[_expulsion.Expulsion, ...]
+    revocations: Mapping[str, str]
+
+    def exempt(self, certificate: _model.Certificate) -> _model.Certificate:
+        """Give a client certificate the group that tells it from the revoked ones of its user, if there are any."""
+        revoked_at = self.revocations.get(certificate.common_name)
+        if not revoked_at or certificate.authority != CA_NAME or "client" not in certificate.usages:
+            return certificate
+        groups = sorted([*certificate.organizations, _authorization.GROUP_PREFIX + revoked_at])
+        return dataclasses.replace(certificate, organizations=tuple(groups))
 
     def refuse(self, names: Collection[str]) -> None:
-        """Fail if one of these hosts is banned, although the record does not say so. It must not get certificates."""
-        lines = "\n".join(str(ban) for ban in self.unrecorded if ban.host in names)
+        """Fail if one of these hosts is expelled, although the record does not say so. It must not get certificates."""
+        lines = "\n".join(str(ban) for ban in _expulsion.select_expelled(self.unrecorded) if ban.host in names)
         if lines:
             raise _authority.AuthorityError(
                 f"Nothing was changed. The masters ban hosts of the inventory, and {_expulsion.FILE} in "
@@ -67,10 +80,17 @@ class Bans:
         ]
 
 
-def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, files: Iterable[str] = ()) -> Bans:
+def find(
+    variables: Mapping[str, Any],
+    store: _authority.AuthorityStore,
+    *,
+    files: Iterable[str] = (),
+    planned: Iterable[str] = (),
+) -> Bans:
     """Combine the recorded bans with those that the masters enforce.
 
     C(files) are the contents of the authorization files of masters that were not observed.
+    C(planned) are lines that the record may not have yet.
     """
     now = time.time()
     masters = []
@@ -84,7 +104,7 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
     enforced = []
     for text in [*files, *_get_reported_files(masters), *_get_observed_files(masters, variables)]:
         enforced.extend(_authorization.parse_bans(text))
-    recorded = list(_expulsion.parse("\n".join(expelled.values())))
+    recorded = list(_expulsion.parse("\n".join([*expelled.values(), *planned])))
     # Read the record again, because this run may have added lines since it made the topology.
     recorded.extend(_inventory_records.read_expulsions(directory))
     unrecorded = []
@@ -92,9 +112,39 @@ def find(variables: Mapping[str, Any], store: _authority.AuthorityStore, *, file
         unrecorded = _expulsion.find_unrecorded_bans(recorded, enforced, now=now, **_get_ca_times(store, now=now))
 
     bans = [*_expulsion.select_unexpired(recorded, now=now), *unrecorded]
-    # Of several bans of one host, the one that ends last counts.
-    bans.sort(key=lambda ban: (ban.host, ban.end))
-    return Bans(directory, lines={ban.host: str(ban) for ban in bans}, unrecorded=tuple(unrecorded))
+    return Bans(
+        directory,
+        lines={ban.host: str(ban) for ban in sorted(bans, key=_rank)},
+        unrecorded=tuple(unrecorded),
+        revocations=_authorization.list_revocations([*recorded, *enforced]),
+    )
+
+
+def _rank(ban: _expulsion.Expulsion) -> tuple[str, bool, str]:
+    """Of several bans of one host, the expulsion that ends last counts, and otherwise the latest removal."""
+    is_expelled = ban.verb == _expulsion.EXPELLED
+    return ban.host, is_expelled, ban.end if is_expelled else ban.time
+
+
+def plan_lines(
+    hosts: Iterable[str], *, verb: str, nodes: Collection[str], directory: str, store: _authority.AuthorityStore
+) -> list[str]:
+    """Return the lines that the record needs, so that it bans these hosts until the CA expires.
+
+    A removed host that is among the C(nodes) of the API gets another line, because it has joined since its last ban.
+    """
+    now = time.time()
+    recorded = _expulsion.select_unexpired(_inventory_records.read_expulsions(directory), now=now)
+    end = _get_ca_times(store, now=now)["latest_end"]
+    lines = []
+    for host in hosts:
+        earlier = [ban.time for ban in recorded if (ban.host, ban.verb) == (host, verb)]
+        if earlier and (verb == _expulsion.EXPELLED or host not in nodes):
+            continue
+        # Later than each earlier ban, even if the clock of another control node was ahead.
+        moment = max([now, *(datetime.datetime.fromisoformat(text).timestamp() + 1 for text in earlier)])
+        lines.append(str(_expulsion.Expulsion(host, _expulsion.format_time(moment), end, verb)))
+    return lines
 
 
 def _get_observed_files(masters: Collection[str], variables: Mapping[str, Any]) -> list[str]:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _plan, _x509
 
 if TYPE_CHECKING:
@@ -102,7 +103,14 @@ class Planner:
         return _plan.FileAttributes(digest=file["digest"], mode=file["mode"], owner=file["owner"], group=file["group"])
 
 
-def limit_lifetime(certificate: _model.Certificate, store: _authority.AuthorityStore) -> _model.Certificate:
+def complete_certificates(
+    certificates: Iterable[_model.Certificate], *, store: _authority.AuthorityStore, bans: _bans.Bans
+) -> tuple[_model.Certificate, ...]:
+    """Add to the defined certificates what follows from their CAs, and from the bans of former hosts."""
+    return tuple(bans.exempt(_limit_lifetime(certificate, store)) for certificate in certificates)
+
+
+def _limit_lifetime(certificate: _model.Certificate, store: _authority.AuthorityStore) -> _model.Certificate:
     """Ask an external signer for a year unless the user has chosen a lifetime, because its policy may allow no more."""
     if certificate.days == _model.AS_LONG_AS_CA and store.find_external_signer(certificate.authority):
         return dataclasses.replace(certificate, days=_model.YEAR_DAYS)

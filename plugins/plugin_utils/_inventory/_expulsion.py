@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the record of expelled hosts, whose keys an attacker may have.
+"""Private to quorate.kubernetes: the record of banned hosts, whose keys somebody else may have.
 
-Kubernetes cannot revoke a certificate. So API servers refuse the users of an expelled host until its certificates have
+Kubernetes cannot revoke a certificate. So API servers refuse the users of a banned host until its certificates have
 expired. A file beside the inventory records when that is. Each master has a copy of its lines, so a missing or outdated
 file lifts no ban.
 """
@@ -20,32 +20,37 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 
 FILE = "expelled_hosts.txt"
-LINE = re.compile(
-    r"(\S+) expelled at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ), its certificates end by (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)"
-)
+
+EXPELLED = "expelled"
+"""The host is compromised. All certificates with its name are refused."""
+REMOVED = "removed"
+"""The host has left without a reset. Only the certificates that it had are refused, so a new host can have its name."""
+
+_VERB = f"{EXPELLED}|{REMOVED}"
+_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
+LINE = re.compile(rf"(?P<host>\S+) (?P<verb>{_VERB}) at (?P<time>{_TIME}), its certificates end by (?P<end>{_TIME})")
 """A line as runs write it."""
 EDITED_LINE = re.compile(
-    rf"(?:node/)?([A-Za-z0-9][\w.-]*) expelled at ({_record.TIME}),? its certificates end by ({_record.TIME})", re.ASCII
+    rf"(?:node/)?([A-Za-z0-9][\w.-]*) ({_VERB}) at ({_record.TIME}),? its certificates end by ({_record.TIME})",
+    re.ASCII,
 )
 
 SECONDS_PER_DAY = 86400.0
 MIN_CERTIFICATE_DAYS = 365
-"""Minimum lifetime to assume for a certificate, in days.
-
-An older certificate may have the default lifetime, even if pki_certificate_days is shorter now.
-"""
+"""Minimum lifetime to assume for a certificate, in days. One of a pool may last that long, and has another CA."""
 
 
 @dataclasses.dataclass(frozen=True)
 class Expulsion:
-    """An expelled host: the name of its Node, when it was expelled, and when its last certificate expires (UTC)."""
+    """A banned host: the name of its Node, when it was banned, and when its last certificate expires (UTC)."""
 
     host: str
     time: str
     end: str
+    verb: str = EXPELLED
 
     def __str__(self) -> str:
-        return f"{self.host} expelled at {self.time}, its certificates end by {self.end}"
+        return f"{self.host} {self.verb} at {self.time}, its certificates end by {self.end}"
 
 
 def format_time(moment: float) -> str:
@@ -53,9 +58,9 @@ def format_time(moment: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
 
 
-def create_expulsion(host: str, *, now: float, days: int) -> Expulsion:
-    """Return the entry for a host that is expelled now, and whose certificates are valid for a number of days."""
-    return Expulsion(host, format_time(now), format_time(now + max(days, MIN_CERTIFICATE_DAYS) * SECONDS_PER_DAY))
+def create_expulsion(host: str, *, now: float) -> Expulsion:
+    """Return the entry for a host that this run expels. It holds until the run has recorded the real end."""
+    return Expulsion(host, format_time(now), format_time(now + MIN_CERTIFICATE_DAYS * SECONDS_PER_DAY))
 
 
 def parse(text: str) -> list[Expulsion]:
@@ -64,8 +69,8 @@ def parse(text: str) -> list[Expulsion]:
     rows = _record.parse(text, EDITED_LINE, file=FILE, example=example)
     # API servers know a host by the name of its Node. A ban of Worker_2 would refuse nobody.
     return [
-        Expulsion(to_node_name(host), _record.read_time(start, file=FILE), _record.read_time(end, file=FILE))
-        for host, start, end in rows
+        Expulsion(to_node_name(host), _record.read_time(start, file=FILE), _record.read_time(end, file=FILE), verb)
+        for host, verb, start, end in rows
     ]
 
 
@@ -76,6 +81,11 @@ def render(expulsions: Iterable[Expulsion]) -> str:
 def select_unexpired(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
     """Return the expulsions whose certificates may still be valid."""
     return [expulsion for expulsion in expulsions if expulsion.end > format_time(now)]
+
+
+def select_expelled(expulsions: Iterable[Expulsion]) -> list[Expulsion]:
+    """Return the bans that keep a name out of the cluster."""
+    return [expulsion for expulsion in expulsions if expulsion.verb == EXPELLED]
 
 
 def select_to_keep(expulsions: Iterable[Expulsion], *, now: float) -> list[Expulsion]:
@@ -101,20 +111,20 @@ def find_unrecorded_bans(
         latest_end: the end for a ban without times.
     """
     # In both mappings, the latest entry of a host wins.
-    recorded_times = {line.host: line.time for line in sorted(recorded, key=lambda line: line.time)}
-    latest_bans = {ban.host: ban for ban in sorted(denied, key=lambda ban: (ban.host, ban.time, ban.end))}
+    recorded_times = {(line.host, line.verb): line.time for line in sorted(recorded, key=lambda line: line.time)}
+    latest_bans = {(ban.host, ban.verb): ban for ban in sorted(denied, key=lambda ban: (ban.host, ban.time, ban.end))}
     unrecorded = []
-    for host, ban in latest_bans.items():
-        if host in recorded_times and recorded_times[host] >= ban.time:
+    for key, ban in latest_bans.items():
+        if key in recorded_times and recorded_times[key] >= ban.time:
             continue
-        unrecorded.append(ban if ban.time else Expulsion(host, format_time(now), latest_end))
+        unrecorded.append(ban if ban.time else Expulsion(ban.host, format_time(now), latest_end))
     return [ban for ban in select_unexpired(unrecorded, now=now) if ban.time >= replaced]
 
 
 def find_problems(hosts: Collection[str], expulsions: Iterable[Expulsion]) -> Iterator[Problem]:
     """Report hosts of the inventory that API servers would refuse."""
     by_node = index_by_node_name(hosts)
-    for expulsion in expulsions:
+    for expulsion in select_expelled(expulsions):
         if host := by_node.get(to_node_name(expulsion.host)):
             yield Problem(
                 hosts=(host,),

@@ -281,10 +281,11 @@ def _has_other_issuer(content: CertificateContent, issuer: Optional[Issuer]) -> 
 def _has_other_identity(wanted: Certificate, content: CertificateContent) -> bool:
     """Return whether the certificate was issued to another identity.
 
-    It then needs a new key: a cloned host must not keep the key of the original.
+    It then needs a new key: a cloned host must not keep the key of the original, nor a banned one its own.
     """
     lost = set(content.dns + content.addresses) - set(wanted.dns + wanted.addresses)
-    return content.common_name != wanted.common_name or bool(lost)
+    gained = set(wanted.organizations) - set(content.organizations)
+    return content.common_name != wanted.common_name or bool(lost or gained)
 
 
 def _compare_issuer(content: CertificateContent, issuer: Optional[Issuer]) -> list[str]:

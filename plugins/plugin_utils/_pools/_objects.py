@@ -8,7 +8,7 @@ from __future__ import annotations
 import base64
 import json
 import urllib.parse
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
@@ -66,10 +66,15 @@ def build_pool_objects(pool: str, *, token: str, definition: Definition | None, 
     ]
 
 
-def build_approver_config(topology: Topology, *, forget_after: int, flannel_prefix: str) -> dict[str, Any]:
-    """Build the ConfigMap of the approver. Unused spares and leaving hosts keep their names and addresses too."""
+def build_approver_config(
+    topology: Topology, *, forget_after: int, flannel_prefix: str, banned: Iterable[str] = ()
+) -> dict[str, Any]:
+    """Build the ConfigMap of the approver. Unused spares and leaving hosts keep their names and addresses too.
+
+    No machine gets the name of a banned host, because API servers would refuse its certificate.
+    """
     hosts = [*topology["hosts"].values(), *topology["leaving"].values()]
-    names = {host["name"] for host in hosts}.union(topology["expelled"])
+    names = {host["name"] for host in hosts}.union(topology["expelled"], banned)
     addresses = {host["address"] for host in hosts}.union(topology["api"]["addresses"])
     addresses.add(urllib.parse.urlsplit(topology["api"]["endpoint"]).hostname or "")
     settings = {

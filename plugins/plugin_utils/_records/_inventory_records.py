@@ -64,13 +64,11 @@ def with_expulsions(
         remedy = f"Correct the file, or restore the one that the playbook remove wrote: {directory}"
         return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
     now = time.time()
-    expulsions = list(_expulsion.select_unexpired(recorded, now=now))
+    expulsions = _expulsion.select_expelled(_expulsion.select_unexpired(recorded, now=now))
     already_expelled = {expulsion.host for expulsion in expulsions}
-    hosts_by_node = {to_node_name(name.strip()): name.strip() for name in from_this_run}
-    for node, host in hosts_by_node.items():
+    for node in dict.fromkeys(to_node_name(name.strip()) for name in from_this_run):
         if node not in already_expelled:
-            days = inventory.get_variable(host, "pki_certificate_days", 0)
-            expulsions.append(_expulsion.create_expulsion(node, now=now, days=days))
+            expulsions.append(_expulsion.create_expulsion(node, now=now))
     return dataclasses.replace(inventory, expulsions=tuple(expulsions)), []
 
 

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name, to_node_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _volume_report
 
@@ -48,7 +49,7 @@ class ClusterState:
     Attributes:
         leaving: for each host to remove that is in the inventory, the kinds that it loses, such as C(master) or C(etcd).
         inventory: names of all hosts of the inventory.
-        dead: hosts to remove that are unreachable.
+        dead: hosts to remove that SSH does not reach. Their nodes may still be Ready.
         etcd: members as C(etcd_info) lists them.
         nodes: nodes as C(nodes_info) lists them.
         volumes: the volumes of each node.
@@ -73,6 +74,7 @@ class RemovalPlan:
         members: names of the members to remove from etcd, in this order.
         drained: nodes to drain first.
         deleted: nodes whose Node object is deleted at the end.
+        banned: hosts whose certificates the API servers have to refuse.
         sentences: the plan for the user, a sentence for each host.
     """
 
@@ -80,6 +82,7 @@ class RemovalPlan:
     members: tuple[str, ...]
     drained: tuple[str, ...]
     deleted: tuple[str, ...]
+    banned: tuple[str, ...]
     sentences: tuple[str, ...]
 
 
@@ -90,10 +93,12 @@ def plan_removal(request: RemovalRequest, state: ClusterState, *, force: bool = 
     is_ready = {str(node["name"]): bool(node["ready"]) for node in state.nodes}
     deleted = tuple(name for name in request.hosts if name in is_ready)
     drained: tuple[str, ...] = ()
+    banned = request.hosts
     if not request.compromised:
-        drained = tuple(name for name in deleted if is_ready[name] and name not in state.dead)
+        drained = tuple(name for name in deleted if is_ready[name])
+        banned = tuple(name for name in request.hosts if _keeps_certificates(name, state))
 
-    problems = list(_check_names(request, state, members=members))
+    problems = [*_check_names(request, state, members=members), *_check_running_masters(drained, state)]
     if members and not force:
         problems.extend(_check_quorum(state, members))
     volume_lines, confirmation_hint = _describe_volumes(request, state)
@@ -103,13 +108,16 @@ def plan_removal(request: RemovalRequest, state: ClusterState, *, force: bool = 
 
     sentences = []
     for name in request.names:
-        steps = _describe_steps(name, request, state, is_member=name in members, is_drained=name in drained)
+        steps = _describe_steps(
+            name, request, state, is_member=name in members, is_drained=name in drained, is_banned=name in banned
+        )
         sentences.append(f"{name}: {'; '.join(steps)}.")
     return RemovalPlan(
         problems=tuple(problems),
         members=members,
         drained=drained,
         deleted=deleted,
+        banned=banned,
         sentences=tuple(sentences + volume_lines),
     )
 
@@ -119,6 +127,27 @@ def _with_inventory_names(request: RemovalRequest, state: ClusterState) -> Clust
     host_names = index_by_node_name((*state.inventory, *request.names))
     nodes = [{**node, "name": host_names.get(node["name"], node["name"])} for node in state.nodes]
     return dataclasses.replace(state, nodes=nodes)
+
+
+def _keeps_certificates(name: str, state: ClusterState) -> bool:
+    """Whether a node leaves without a reset. One of a pool does not count, because its certificates expire soon."""
+    node = next((node for node in state.nodes if node["name"] == name), None)
+    if name in state.leaving:
+        is_node = bool(node) or not {"master", "worker"}.isdisjoint(state.leaving[name])
+        return is_node and name in state.dead
+    return node is not None and POOL not in node.get("labels", {})
+
+
+def _check_running_masters(ready: Collection[str], state: ClusterState) -> Iterator[str]:
+    """Yield a problem for each master that runs, but cannot be reset. Its API server would go on without the bans."""
+    # etcd notices a dead host before Kubernetes does.
+    down = [member["name"] for member in state.etcd if not member["healthy"]]
+    for name in ready:
+        if name in state.dead and name not in down and "master" in state.leaving.get(name, ()):
+            yield (
+                f"SSH does not reach the master {name}, but its node is Ready, so its control plane would keep running. "
+                "Repair SSH, or switch the host off and wait until its node is NotReady."
+            )
 
 
 def _order_members(request: RemovalRequest, state: ClusterState) -> tuple[str, ...]:
@@ -180,7 +209,7 @@ def _check_quorum(state: ClusterState, members: Sequence[str]) -> Iterator[str]:
 
 
 def _describe_steps(
-    name: str, request: RemovalRequest, state: ClusterState, *, is_member: bool, is_drained: bool
+    name: str, request: RemovalRequest, state: ClusterState, *, is_member: bool, is_drained: bool, is_banned: bool
 ) -> Iterator[str]:
     """Yield a phrase for each thing that happens to one host."""
     is_whole_host = name in request.hosts
@@ -196,14 +225,24 @@ def _describe_steps(
     if not is_whole_host:
         yield "etcd is removed from the host, and its data is backed up"
         return
-    if name in state.leaving and name not in state.dead:
-        yield "everything of the collection is removed from the host, and its data is backed up"
-    elif request.compromised:
-        yield "the host itself is not contacted: switch it off"
-    else:
-        yield "the host itself is not reachable, and is not changed"
+    yield from _describe_cleanup(name, request, state, is_banned=is_banned)
     if any(str(node["name"]) == name for node in state.nodes):
         yield "its Node object is deleted"
+
+
+def _describe_cleanup(name: str, request: RemovalRequest, state: ClusterState, *, is_banned: bool) -> Iterator[str]:
+    """Yield what happens to the files and keys of a host."""
+    if name in state.leaving and name not in state.dead:
+        yield "everything of the collection is removed from the host, and its data is backed up"
+        return
+    if request.compromised:
+        yield "the host itself is not contacted: switch it off"
+        return
+    yield "the host itself is not reachable, and is not changed"
+    if is_banned:
+        yield "the API servers refuse the certificates of its node"
+    if not {"master", "etcd"}.isdisjoint(state.leaving.get(name, ())):
+        yield "its disk still has keys that no ban reaches: erase it, or run the playbook rotate_all"
 
 
 def _describe_volumes(request: RemovalRequest, state: ClusterState) -> tuple[list[str], str]:

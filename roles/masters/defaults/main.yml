@@ -60,3 +60,6 @@ masters_ready_timeout: 90
 # PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 masters_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 masters_pki_passphrase: "{{ pki_passphrase | default('') }}"
+
+# No settings: the playbooks of the collection pass these parameters to the role.
+__masters_planned_bans: []  # the lines that this run adds to expelled_hosts.txt

@@ -34,6 +34,10 @@ TURN_SECONDS = 300
 """Longer than the unit of the API server may take to stop and to start."""
 
 
+def _log(message: str) -> None:
+    sys.stderr.write(f"{message}\n")
+
+
 def read_days_left(url: str) -> float:
     """Return the days until the loopback certificate of an API server expires."""
     # The certificate is self-signed, and only its date is used.
@@ -77,9 +81,9 @@ def renew(own: str, others: Sequence[str]) -> None:
         return
     not_ready = [url for url in others if not is_ready(url)] if days_left > URGENT_DAYS else []
     if not_ready:
-        print(f"kube-apiserver is not restarted today, because these are not ready: {', '.join(not_ready)}")
+        _log(f"kube-apiserver is not restarted today, because these are not ready: {', '.join(not_ready)}")
         return
-    print(f"Restarting kube-apiserver, because its loopback certificate has {days_left:.0f} days left.", flush=True)
+    _log(f"Restarting kube-apiserver, because its loopback certificate has {days_left:.0f} days left.")
     subprocess.run(["systemctl", "try-restart", "kube-apiserver.service"], check=True)
 
 
@@ -88,7 +92,7 @@ def main() -> None:
     try:
         renew(own, others)
     except ConnectionRefusedError:
-        print("kube-apiserver does not run. It gets a new loopback certificate when it starts.")
+        _log("kube-apiserver does not run. It gets a new loopback certificate when it starts.")
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@
     server: "https://127.0.0.1:{{ cluster_topology.api.port }}"
     pki_directory: "{{ remove_pki_directory }}"
     pki_passphrase: "{{ remove_pki_passphrase }}"
-    names: "{{ __remove_hosts | map('quorate.kubernetes.node_name') | list }}"
+    names: "{{ remove_plan.banned }}"
     servers: "{{ cluster_topology.api.servers | dict2items | rejectattr('key', 'in', __remove_uninformed) | items2dict }}"
   register: remove_expelled
 
@@ -12,3 +12,4 @@
 - name: Report what to rotate
   ansible.builtin.debug:
     msg: "{{ remove_expelled.report }}"
+  when: remove_compromised | bool

@@ -22,6 +22,7 @@
         {{ __remove_regroup if __remove_members else '' }}
         {{ __remove_settle if cluster_topology.etcd_replaced else '' }}
         Otherwise the next run of site {{ __remove_otherwise }}.
+        {{ __remove_inform if remove_plan.banned and __remove_uninformed else '' }}
     state: noted
 
 # Otherwise runs would leave a new host with the same name alone.

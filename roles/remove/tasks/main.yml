@@ -19,7 +19,9 @@
 #   Drain the nodes that leave                                           once      drain.yml              applications_info, node
 #   Remove members from etcd                                             once      members.yml            etcd_member, etcd_access
 #   Clean up hosts of which only the etcd member leaves                  together  clear_etcd.yml         etcd_member, components, timer, file
-#   Delete the nodes that have left                                      once      forget_nodes.yml       node, summary, maintenance_record
+#   Record their bans for later runs                                     once      record.yml             lineinfile
+#   Delete their API objects                                             once      expel.yml              expelled_nodes
+#   Delete the nodes                                                     once      forget_nodes.yml       node, summary, maintenance_record
 #   Check that the members have left etcd                                once      verify_members.yml     etcd_info
 #   Check that the nodes have left the API                               once      verify_nodes.yml       nodes_info
 #

@@ -2,10 +2,10 @@
 - name: Record the hosts beside the inventory
   ansible.builtin.lineinfile:
     path: "{{ cluster_topology.directory }}/expelled_hosts.txt"
-    line: "{{ cluster_topology.expelled[item | quorate.kubernetes.node_name] }}"
+    line: "{{ item }}"
     create: true
     mode: "0600"
-  loop: "{{ __remove_hosts }}"
+  loop: "{{ remove_plan.bans }}"
   delegate_to: localhost  # a file of the control node
   become: false
   vars:

@@ -7,6 +7,10 @@ remove_group: "{{ 'leaving' if inventory_hostname in __remove_hosts else 'leavin
 
 # Masters that have not got the list of expelled hosts, because they are unreachable.
 __remove_uninformed: "{{ cluster_topology.masters | reject('in', ansible_play_hosts) }}"
+__remove_inform: Run site as soon as {{ __remove_uninformed | join(', ') }} is back, because its API server lacks the new bans.
+
+# Whether nodes leave with their keys, although they are not compromised.
+__remove_bans_after_drain: "{{ remove_plan.banned | length > 0 and not remove_compromised | bool }}"
 
 # In check mode the report says to change the inventory only after the removal. Otherwise etcd would keep members that the inventory lacks.
 __remove_when: "{{ 'After the removal, and not before, change the inventory.' if ansible_check_mode else 'Now change the inventory.' }}"

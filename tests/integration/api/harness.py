@@ -326,14 +326,18 @@ def _etcd(folder: Path, client: int, peer: int) -> list[str]:
     return [str(program("etcd", "etcd")), *(f"--{name}={value}" for name, value in flags.items())]
 
 
-def authorization_file(folder: Path, *, expelled: tuple[str, ...] = ()) -> Path:
+def authorization_file(
+    folder: Path, *, expelled: tuple[str, ...] = (), revocations: dict[str, str] | None = None
+) -> Path:
     """Write the authorization configuration of the API server like the role masters. It denies requests of the expelled hosts."""
     unreachable, path = folder / "unreachable.kubeconfig", folder / "authorization.yaml"
     variables = yaml.safe_load((ROOT / "roles/masters/vars/main/policies.yml").read_text(encoding="utf-8"))
     unreachable.write_text(yaml.safe_dump(variables["__masters_unreachable"]), encoding="utf-8")
     new = folder / "authorization.new"
     new.write_text(
-        yaml.safe_dump(_authorization.build_authorization_config(expelled, unreachable=str(unreachable))),
+        yaml.safe_dump(
+            _authorization.build_authorization_config(expelled, unreachable=str(unreachable), revocations=revocations)
+        ),
         encoding="utf-8",
     )
     return new.replace(path)

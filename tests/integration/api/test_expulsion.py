@@ -81,6 +81,26 @@ def test_only_the_expelled_host_is_refused(cluster: harness.Cluster) -> None:
     )
 
 
+def test_only_certificates_from_after_a_removal_are_accepted(cluster: harness.Cluster) -> None:
+    """Among so many bans that one expression could not hold them."""
+
+    def issued_after(year: int, host: str = "x3") -> _client.Client:
+        return client(cluster, f"system:node:{host}", f"{_authorization.GROUP_PREFIX}{year}-01-01T00:00:00Z")
+
+    users = [*(f"{number:064}" for number in range(1500)), "system:node:x3"]
+    former = client(cluster, "system:node:x3", "system:nodes")
+    harness.authorization_file(
+        cluster.folder, expelled=("x4",), revocations=dict.fromkeys(users, "2027-01-01T00:00:00Z")
+    )
+    try:
+        harness.wait_for(lambda: status(former) == 500, description="the API server refuses the host", timeout=40)
+        assert [status(issued_after(year)) for year in (2026, 2027, 2028)] == [500, 200, 200]
+        assert status(issued_after(2028, "x4")) == 500
+    finally:
+        harness.authorization_file(cluster.folder)
+        harness.wait_for(lambda: status(former) == 200, description="the API server accepts it again", timeout=40)
+
+
 def pod(name: str) -> dict[str, Any]:
     secret = {"name": "data", "secret": {"secretName": "database"}}
     spec = {

@@ -120,7 +120,7 @@ def remove(run: Run) -> None:
         raise Unhealthy("No API server is ready.")
     name = run.step.value("remove_hosts")
     if name not in run.topology["expelled"]:
-        ban = _expulsion.create_expulsion(name, now=time.time(), days=0)
+        ban = _expulsion.create_expulsion(name, now=time.time())
         _inventory_records.add_expulsions([ban], directory=run.checkout.directory)
     run.call(cluster_records)
     _prepare(run)

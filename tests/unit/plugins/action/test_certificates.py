@@ -203,7 +203,7 @@ CHANGES: list[Any] = [
     pytest.param(
         lambda h: change_definition(h, "server", organizations=["x"]),
         ["renew", "organizations differ (+x)"],
-        False,
+        True,
         id="organization",
     ),
     pytest.param(

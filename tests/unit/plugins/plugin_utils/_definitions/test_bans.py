@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
@@ -18,11 +19,11 @@ SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type
 NOW = time.time()
 
 
-def line(begin: int, end: int) -> str:
+def line(begin: int, end: int, verb: str = "expelled") -> str:
     """The line of w2, with times in days from now."""
     return str(
         _expulsion.Expulsion(
-            "w2", _expulsion.format_time(NOW + begin * 86400), _expulsion.format_time(NOW + end * 86400)
+            "w2", _expulsion.format_time(NOW + begin * 86400), _expulsion.format_time(NOW + end * 86400), verb
         )
     )
 
@@ -73,6 +74,16 @@ def find(store: _authority.AuthorityStore, **files: str) -> _bans.Bans:
         pytest.param("", {"m1": file(line(-400, -35))}, [], id="expired"),
         pytest.param(line(-5, -5), {"m1": file(line(-5, 360))}, [], id="lifted in the record"),
         pytest.param(line(-400, -35), {"m1": file()}, [], id="expired, on a master of an earlier version"),
+        pytest.param("", {"m1": file(line(-5, 360, "removed"))}, [line(-5, 360, "removed")], id="removed, no record"),
+        pytest.param(
+            line(-1, 360, "removed"), {"m1": file(line(-5, 300))}, [line(-5, 300)], id="a removal lifts no expulsion"
+        ),
+        pytest.param(
+            line(-9, 700, "removed"),
+            {"m1": file(line(-5, 360, "removed"))},
+            [line(-5, 360, "removed")],
+            id="the record lacks the second removal",
+        ),
         pytest.param("", {"w1": file(line(-5, 360))}, [], id="a worker is not believed"),
         pytest.param("", {"m1": file(host="{{ x }}")}, [], id="no plain name"),
     ],
@@ -124,3 +135,38 @@ def test_topology_without_a_folder_gets_no_record(
     found.record(apply=True)
     assert list(found.lines) == ["w2"]
     assert not (tmp_path / _expulsion.FILE).exists()
+
+
+@pytest.mark.parametrize(
+    ("user", "usage", "end", "groups"),
+    [
+        pytest.param("system:node:w2", "client", 360, 1, id="new host with the name"),
+        pytest.param("system:node:w2", "client", -1, 1, id="a master has not yet heard of the end"),
+        pytest.param("system:node:w2", "server", 360, 0, id="serving certificate"),
+        pytest.param("system:node:w1", "client", 360, 0, id="another host"),
+    ],
+)
+def test_group_that_exempts_from_a_ban(store, user, usage, end, groups) -> None:
+    bans = find(store, m1=file(line(-5, end, "removed")))
+    bans.refuse(["w2"])
+    entry = {"path": "/a.crt", "authority": "kubernetes", "common_name": user, "usages": [usage]}
+    assert len(bans.exempt(_model.parse_certificate(entry)).organizations) == groups
+
+
+@pytest.mark.parametrize(
+    ("record", "verb", "nodes", "is_added"),
+    [
+        pytest.param("", "expelled", [], True, id="first expulsion"),
+        pytest.param(line(-5, 360), "expelled", ["w2"], False, id="repeated expulsion"),
+        pytest.param(line(-5, 360, "removed"), "expelled", [], True, id="expelled after its removal"),
+        pytest.param(line(-5, 360, "removed"), "removed", [], False, id="repeated removal"),
+        pytest.param(line(5, 360, "removed"), "removed", ["w2"], True, id="second host, and a wrong clock"),
+    ],
+)
+def test_new_ban_lasts_until_the_ca_expires(store, tmp_path, record, verb, nodes, is_added) -> None:
+    (tmp_path / _expulsion.FILE).write_text(record, encoding="utf-8")
+    lines = _bans.plan_lines(["w2"], verb=verb, nodes=nodes, directory=str(tmp_path), store=store)
+    assert len(lines) == is_added
+    for ban in _expulsion.parse("".join(lines)):
+        assert ban.end == _expulsion.format_time(store.read_issuer("kubernetes").not_after)
+        assert all(ban.time > earlier.time for earlier in _expulsion.parse(record))

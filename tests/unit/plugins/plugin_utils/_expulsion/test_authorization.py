@@ -27,11 +27,11 @@ def test_webhook_denies_expelled_hosts_before_other_authorizers() -> None:
     first, *others = _authorization.build_authorization_config(["w3", "w2"], unreachable="/x")["authorizers"]
     assert [one["type"] for one in others] == ["Node", "RBAC"]
     [condition] = first["webhook"]["matchConditions"]
-    refused = json.loads(condition["expression"].removeprefix("request.user in ").partition(" && ")[0])
+    refused = json.loads(condition["expression"].partition(".exists(")[0])
     nodes = [
         f"system:{program}:{name}" for name in ("w2", "w3") for program in ("node", "kube-proxy", "flannel", "netpol")
     ]
-    assert refused == ["system:kube-proxy", *nodes]
+    assert refused == [dict.fromkeys(["system:kube-proxy", *nodes], _authorization.NEVER)]
 
 
 @pytest.mark.parametrize("node", ["w2", "n" * 46, "n" * 47, "n" * _names.MAX_NODE_NAME_LENGTH], ids=len)

@@ -13,16 +13,9 @@ NOW = 1797494400.0  # 2026-12-17T08:00:00Z
 W2 = Expulsion("w2", "2026-12-17T08:00:00Z", "2027-12-17T08:00:00Z")
 
 
-@pytest.mark.parametrize(
-    ("days", "end"),
-    [
-        pytest.param(365, "2027-12-17T08:00:00Z", id="default"),
-        pytest.param(730, "2028-12-16T08:00:00Z", id="longer"),
-        pytest.param(30, "2027-12-17T08:00:00Z", id="shortened, older certificates may be valid for a year"),
-    ],
-)
-def test_host_is_denied_until_its_last_certificate_expires(days: int, end: str) -> None:
-    assert _expulsion.create_expulsion("w2", now=NOW, days=days) == Expulsion("w2", "2026-12-17T08:00:00Z", end)
+def test_removed_host_leaves_its_name_free() -> None:
+    [ban] = _expulsion.parse("w2 removed at 2026-12-17T08:00:00Z, its certificates end by 2036-12-17T08:00:00Z")
+    assert list(_expulsion.find_problems(["w2"], [ban])) == []
 
 
 def test_record_is_written_and_read() -> None:

@@ -110,7 +110,7 @@ def test_no_step_if_the_certificate_is_up_to_date() -> None:
         pytest.param(
             content(common_name="m2"), "common name differs (m2, wanted m1)", True, id="subject of another host"
         ),
-        pytest.param(content(organizations=("a",)), "organizations differ (+b)", False, id="organization"),
+        pytest.param(content(organizations=("a",)), "organizations differ (+b)", True, id="organization"),
         pytest.param(content(dns=("m1",)), "names differ (+localhost)", False, id="name added"),
         pytest.param(
             content(addresses=("127.0.0.1", "192.0.2.9")),

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._removal_plan import (
     ClusterState,
     RemovalPlan,
@@ -55,6 +56,7 @@ def summary(removal: RemovalPlan) -> str:
             "|  | w2",
             id="worker without a running kubelet is not drained",
         ),
+        pytest.param("w2", "", cluster_state({"w2": WORKER}, dead="w2"), "w2 |  | w2", id="only SSH fails"),
         pytest.param("m3", "", cluster_state({"m3": MASTER}, down="m3", dead="m3"), "| m3 | m3", id="dead master"),
         pytest.param("", "m3", cluster_state({"m3": ("etcd",)}), "| m3 |", id="only the etcd member"),
         pytest.param(
@@ -98,6 +100,7 @@ def test_plan(hosts: str, members: str, state: ClusterState, expected: str) -> N
     ("hosts", "members", "state", "words"),
     [
         pytest.param("w9", "", cluster_state({}), "w9 is neither in the inventory", id="unknown host"),
+        pytest.param("m3", "", cluster_state({"m3": MASTER}, dead="m3"), "is Ready", id="running master without SSH"),
         pytest.param("w2", "", cluster_state({}), "Leave out --limit", id="host excluded by a limit"),
         pytest.param("", "w2", cluster_state({}), "w2 is not among the etcd nodes", id="host without an etcd member"),
         pytest.param(
@@ -127,6 +130,26 @@ def test_problems(hosts: str, members: str, state: ClusterState, words: str) -> 
     request = RemovalRequest(tuple(hosts.split()), tuple(members.split()))
     (problem,) = plan_removal(request, state).problems
     assert words in problem
+
+
+@pytest.mark.parametrize(
+    ("name", "state", "is_banned"),
+    [
+        pytest.param("w2", cluster_state({"w2": WORKER}), False, id="it is reset"),
+        pytest.param("w2", cluster_state({"w2": WORKER}, down="w2", dead="w2"), True, id="dead"),
+        pytest.param("w2", cluster_state({"w2": WORKER}, dead="w2", nodes="m1"), True, id="its Node is deleted"),
+        pytest.param("x9", cluster_state({}, nodes="x9"), True, id="no longer in the inventory"),
+        pytest.param("e1", cluster_state({"e1": ("etcd",)}, dead="e1"), False, id="no node"),
+        pytest.param(
+            "web-1",
+            dataclasses.replace(cluster_state({}), nodes=[{"name": "web-1", "ready": False, "labels": {POOL: "web"}}]),
+            False,
+            id="node of a pool",
+        ),
+    ],
+)
+def test_node_that_keeps_its_keys_is_banned(name: str, state: ClusterState, *, is_banned: bool) -> None:
+    assert plan_removal(RemovalRequest((name,)), state).banned == (name,) * is_banned
 
 
 def test_compromised_host_is_not_contacted() -> None:
