@@ -76,10 +76,12 @@ class ActionModule(_host_action.HostAction):
             changes = _plan_renewals(planner, certificates)
         else:
             retired = _certificate_plan.select_retired(arguments["retired"], in_use=[*certificates, *trust])
-            changes = CertificateChanges(certificates, trust, planner.plan_steps(certificates, trust), retired)
+            banned = _certificate_plan.list_banned_components(certificates, observation)
+            changes = CertificateChanges(certificates, trust, planner.plan_steps(certificates, trust), retired, banned)
         newly_retired = [path for path in changes.retired if path in observation["certificates"]]
         plan = [str(step) for step in changes.steps]
         plan += [f"retire {path}: it is no longer in use" for path in newly_retired]
+        plan += [f"restart {name}: its certificate is banned" for name in changes.restart]
 
         result: dict[str, Any] = {"changed": bool(plan), "plan": plan}
         if contacted:
@@ -137,7 +139,13 @@ class ActionModule(_host_action.HostAction):
             {**_to_module_argument(bundle), "content": _certificate_plan.build_trust_bundle(store, bundle)}
             for bundle in changes.trust_with_steps()
         ]
-        arguments = {"state": "present", "certificates": certificates, "trust": trust, "retired": list(changes.retired)}
+        arguments = {
+            "state": "present",
+            "certificates": certificates,
+            "trust": trust,
+            "retired": list(changes.retired),
+            "restart": list(changes.restart),
+        }
         installed = self._run_module(arguments, task_vars)
         return {
             "observation": installed["observation"],
@@ -167,12 +175,18 @@ class ActionModule(_host_action.HostAction):
 
 @dataclasses.dataclass(frozen=True)
 class CertificateChanges:
-    """The wanted certificates and bundles of a host, the planned steps, and the paths that it no longer uses."""
+    """The wanted certificates and bundles of a host, and the planned steps.
+
+    Attributes:
+        retired: the paths that it no longer uses.
+        restart: the components that have to restart with their new certificates.
+    """
 
     certificates: Sequence[_model.Certificate]
     trust: Sequence[_model.TrustBundle]
     steps: Sequence[_plan.CertificateStep]
     retired: Sequence[str]
+    restart: Sequence[str] = ()
 
     def certificates_with_steps(self) -> list[tuple[_model.Certificate, _plan.CertificateStep]]:
         steps = {step.path: step for step in self.steps}
@@ -231,6 +245,8 @@ def _note_changes(
         )
     for path in retired:
         notes.add(kind="certificate", name=path, action="retire")
+    for name in changes.restart:
+        notes.add(kind="component", name=name, action="restart", reason="its certificate is banned")
     _preview.predict(notes.task, {path: hashlib.sha256(text.encode()).hexdigest() for path, text in bundles.items()})
 
 

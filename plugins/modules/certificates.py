@@ -193,6 +193,12 @@ options:
       - Renew a certificate this many days before it expires, but never before half of its validity has passed.
     type: int
     default: 1825
+  restart:
+    description:
+      - Components that run with a banned certificate, and have to restart with the new one. Set by the action plugin.
+    type: list
+    elements: str
+    default: []
   retired:
     description:
       - Paths of certificates and bundles that the host no longer uses. Paths that are also in O(certificates) or O(trust) are ignored.
@@ -267,6 +273,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "renew": {"type": "list", "elements": "str", "default": []},
     "renew_only": {"type": "bool", "default": False},
     "renew_before_days": {"type": "int", "default": _model.RENEW_BEFORE_DAYS},
+    "restart": {"type": "list", "elements": "str", "default": []},
     "retired": {"type": "list", "elements": "path", "default": []},
     "state": {"type": "str", "choices": ["present", "requested", "observed"], "default": "present"},
 }
@@ -307,6 +314,7 @@ class CertificatesOnHost:
         self._entries = [_parse_entry(options) for options in params["certificates"]]
         self._trust = [_parse_bundle(options) for options in params["trust"]]
         self._retired = params.get("retired") or []
+        self._restart = params.get("restart") or []
 
     def create_requests(self) -> dict[str, Any]:
         requests = {
@@ -331,6 +339,9 @@ class CertificatesOnHost:
             _apply.record_installed(installed, [trust.path for trust, _content in self._trust])
         if self._retired:
             _apply.retire(self._retired)
+        for name in self._restart:
+            # The unit may be gone. A later step waits until the components are ready.
+            _host.run(["systemctl", "try-restart", "--no-block", f"{name}.service"], check=False)
         return {"changed": bool(self._entries or self._trust or self._retired)}
 
 

@@ -11,9 +11,11 @@ import time
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _plan, _x509
 
 if TYPE_CHECKING:
@@ -115,6 +117,21 @@ def _limit_lifetime(certificate: _model.Certificate, store: _authority.Authority
     if certificate.days == _model.AS_LONG_AS_CA and store.find_external_signer(certificate.authority):
         return dataclasses.replace(certificate, days=_model.YEAR_DAYS)
     return certificate
+
+
+def list_banned_components(certificates: Iterable[_model.Certificate], observation: Observation) -> list[str]:
+    """Return the components whose installed certificates are banned, as on a removed host that returns.
+
+    They would read a new one only after minutes, and kubelet registers its node only when it starts.
+    """
+    groups: set[str] = set()
+    for certificate in certificates:
+        exemptions = {group for group in certificate.organizations if group.startswith(_authorization.GROUP_PREFIX)}
+        installed = observation["certificates"].get(certificate.path)
+        content = _x509.read_content(installed["pem"] or "", ()) if exemptions and installed else None
+        if content and exemptions.isdisjoint(content.organizations):
+            groups.update(certificate.organizations)
+    return [row.name for row in _component_table.iter_components() if row.identity and row.identity.group in groups]
 
 
 def build_trust_bundle(store: _authority.AuthorityStore, trust: _model.TrustBundle) -> str:

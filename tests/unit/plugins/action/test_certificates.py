@@ -476,3 +476,19 @@ def test_external_signer_gets_no_request_with_other_names(host: Host, signer_log
         result = host.run()
     assert "has other names or extensions" in result["msg"]
     assert not signer_log.exists()
+
+
+def test_removed_host_that_returns_gets_a_new_key_and_a_restart(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
+    kubelet = {"authority": "kubernetes", "common_name": "system:node:m1", "organizations": ["system:nodes"]}
+    host.certificates[1].update(kubelet)
+    host.run()
+    key = host.path("client.key").read_bytes()
+    bans = action._bans.Bans("", {}, (), revocations={"system:node:m1": "2027-01-01T00:00:00Z"})
+    monkeypatch.setattr(action._bans, "find", lambda *_: bans)
+    run = _host.run
+    systemctl = mock.Mock()
+    monkeypatch.setattr(_host, "run", lambda words, **rest: (systemctl if "systemctl" in words else run)(words, **rest))
+    host.run()
+    assert host.path("client.key").read_bytes() != key
+    assert host.run(renew=["all"])["changed"]
+    assert [call.args[0][-1] for call in systemctl.call_args_list] == ["kubelet.service"]
