@@ -16,6 +16,7 @@ import runpy
 import sys
 
 import pytest
+from cryptography import x509
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _host_observation, _problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _pool_revision
@@ -148,9 +149,9 @@ def list_scripts(definitions):
 
 
 def read_components(cluster):
-    """Return what each host has of each component, except the approver, which restarts for any edit of its sources."""
+    """Return the unit of each component on each host, except the approver, which restarts for any edit of its sources."""
     return {
-        (name, component): state
+        (name, component): state["unit"]
         for name in {**cluster.groups["masters"], **cluster.groups["workers"]}
         for component, state in cluster.host(name).state["components"].items()
         if component != "pool-approver"
@@ -187,10 +188,16 @@ def test_run_restarts_only_the_approver_and_keeps_the_revisions_in_a_cluster_wit
     cluster.collection, cluster.watch = ROOT, None
     cluster.variables["cluster_unit_sandbox"] = "basic"
     run = cluster.playbook("site").ok()
-    assert {"artifacts", "certificates", "timer"}.isdisjoint(module for _host, module, _arguments in run.calls)
+    assert {"artifacts", "timer"}.isdisjoint(module for _host, module, _arguments in run.calls)
     assert {host for host, module, _arguments in run.calls if module == "components"} <= set(cluster.groups["masters"])
     assert [given for _host, module, given in run.calls if module == "node" and given.get("state") == "drained"] == []
     assert read_components(cluster) == components
+    for name in cluster.groups["workers"]:
+        pems = [entry["pem"].encode() for entry in cluster.host(name).state["certificates"].values()]
+        lifetimes = [
+            one.not_valid_after_utc - one.not_valid_before_utc for one in map(x509.load_pem_x509_certificate, pems)
+        ]
+        assert min(lifetimes).days > 3600
     definitions = find_published_definitions(run)
     assert len(revisions) == len(pools)
     assert get_revisions(definitions) == revisions
