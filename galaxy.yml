@@ -47,6 +47,7 @@ build_ignore:
   # Keys, and the files that contain them
   - "*.key"
   - "*/encryption/*.json"
+  - "*/encryption/snapshots.txt"
   - "*kubeconfig"
   - "*.db"
   - "*.vault"
