@@ -50,6 +50,9 @@ masters_etcd_balancer_config_template: etcd-load-balancer.cfg.j2
 # Template of the unit of this load balancer.
 masters_etcd_balancer_unit_template: etcd-load-balancer.service.j2
 
+# Template of the unit that restarts the API server before its loopback certificate expires.
+masters_loopback_unit_template: loopback-certificate.service.j2
+
 # How long an API server still serves requests while it shuts down. Every load balancer has to notice it in this time, so it is longer than
 # load_balancer_check_interval.
 masters_shutdown_delay: "{{ cluster_topology.by_size.masters_shutdown_delay }}"

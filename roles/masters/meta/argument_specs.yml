@@ -152,3 +152,8 @@ argument_specs:
           - Template of the unit of this load balancer.
         type: str
         default: etcd-load-balancer.service.j2
+      masters_loopback_unit_template:
+        description:
+          - Template of the unit that restarts the API server before its loopback certificate expires.
+        type: str
+        default: loopback-certificate.service.j2

@@ -7,18 +7,7 @@ __masters_loopback_files:
     content: "{{ lookup('ansible.builtin.file', '../masters/files/renew_loopback_certificate.py') }}\n"
     restart: false
   - path: /etc/systemd/system/loopback-certificate.service
-    content: |
-      [Unit]
-      Description=Restart the API server if its loopback certificate expires soon
-
-      [Service]
-      Type=oneshot
-      ExecStart=/usr/bin/env python3 {{ __masters_loopback_script }} \
-          {{ cluster_topology.api.servers[inventory_hostname] }} {{ __masters_others.values() | sort | join(' ') }}
-      NoNewPrivileges=yes
-      ProtectSystem=strict
-      ProtectHome=yes
-      PrivateDevices=yes
+    template: "{{ masters_loopback_unit_template }}"
     mode: "0600"
     restart: false
   - path: /etc/systemd/system/loopback-certificate.timer
