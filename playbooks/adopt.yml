@@ -50,6 +50,10 @@
         name: quorate.kubernetes.adopt
         tasks_from: begin
 
+# The role masters reads from the new records whether Secrets have to stay in plain text.
+- name: Observe the hosts again
+  import_playbook: stages/observe_hosts.yml
+  when: not ansible_check_mode
 - name: Install binaries and certificates
   import_playbook: stages/prepare.yml
   when: not ansible_check_mode

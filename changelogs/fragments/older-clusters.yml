@@ -1,6 +1,10 @@
 ---
 breaking_changes:
   - >-
+    Adoption - ``adopt_finish`` encrypts the Secrets and ends with a backup, so it needs the passphrase of the archive.
+    Earlier surveys wrote the line ``masters_encryption: false`` into the inventory, and it still keeps the Secrets in plain text.
+    Delete that line and run ``adopt_finish``, also if the adoption is finished already. To keep plain text after a new survey, set the variable yourself.
+  - >-
     Snapshots - a member deletes its oldest snapshots, or saves none, if they would take its disk below the eviction thresholds of kubelet
     or leave etcd too little room.
     If ``status`` warns of that, or ``backup`` fails, free disk space or set ``etcd_snapshot_directory`` to another disk.

@@ -56,11 +56,13 @@ def _make_plan(goal: str, state: _plan.AdoptionState) -> _plan.AdoptionPlan:
     return _plan.plan_finish(state, _memory.read().document)
 
 
-def _check_frozen_settings(state: _plan.AdoptionState, topology: Topology, hostvars: Mapping[str, Any]) -> None:
+def _check_frozen_settings(
+    state: _plan.AdoptionState, topology: Topology, hostvars: Mapping[str, Any], *, finishes: bool
+) -> None:
     findings = []
     for name, record in state.records.items():
         differences = _frozen_settings.find_differences(
-            record["fixed"], host=name, topology=topology, variables=hostvars[name]
+            record["fixed"], host=name, topology=topology, variables=hostvars[name], finishes=finishes
         )
         findings += [PreflightFinding(difference, ERROR, (name,)) for difference in differences]
     errors = _checks.format_findings(findings, ERROR)
@@ -137,7 +139,7 @@ class ActionModule(_base.LocalAction):
             state = _read_state(topology, task_vars, lost=arguments["lost"])
             plan = _make_plan(goal, state)
             if not (plan.is_final or plan.needs_survey):
-                _check_frozen_settings(state, topology, task_vars["hostvars"])
+                _check_frozen_settings(state, topology, task_vars["hostvars"], finishes=goal == "finish")
             if goal == "finish" and plan.recorded:
                 self._guard_finish(task_vars)
             if goal == "finish" and arguments["confirmed"] != topology["name"] and not self._task.check_mode:

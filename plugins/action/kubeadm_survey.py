@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import os
+from collections import ChainMap
 from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
@@ -69,7 +71,10 @@ class ActionModule(_base.LocalAction):
 
         frozen_settings = {}
         for host, variables in hostvars.items():
-            frozen_settings[host] = _frozen_settings.collect_settings(host=host, topology=topology, variables=variables)
+            encryption = {ENCRYPTION_SETTING: proposal.variables[host].get(ENCRYPTION_SETTING)}
+            frozen_settings[host] = _frozen_settings.collect_settings(
+                host=host, topology=topology, variables=ChainMap(encryption, variables)
+            )
         return {
             "frozen_settings": frozen_settings,
             "daemon_sets": _comparison.list_replaced_daemon_sets(proposal.cluster),

@@ -330,6 +330,7 @@ class OptionalSections(TypedDict, total=False):
     runtime_damage: dict[str, str]
     unwritable_directories: dict[str, str]  # those that new pods need, each with its error; only on request
     data_copies: list[str]  # the directories with former data; only on request, and if there are any
+    needs_plain_secrets: bool  # for a rollback to kubeadm; only if it does
     has_full_conntrack_table: bool  # only on request
     trusted_cas: dict[str, str]  # the digest of each file of the collection in the trust store; only if there are any
     lost_address: str  # the address that etcd or kubelet is set up for; only if no interface has it

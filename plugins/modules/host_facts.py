@@ -198,6 +198,7 @@ from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _observe as _addons_observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _observe as _adoption_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
@@ -314,6 +315,8 @@ def observe(params: dict[str, Any]) -> Report:
         observation["binary_space"] = used
     if "kube-apiserver" in records and (issuers := _token_issuers.observe()):
         observation["token_issuers"] = issuers
+    if _adoption_observe.needs_plain_secrets():
+        observation["needs_plain_secrets"] = True
     if trusted_cas := _trust_store.observe():
         observation["trusted_cas"] = trusted_cas
     _add_optional_sections(observation, params, records=records, installed=installed)

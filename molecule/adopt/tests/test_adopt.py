@@ -548,6 +548,11 @@ def test_finish_needs_a_confirmation_and_has_a_preview(assert_refused, hosts):
     assert hosts["m1"].file("/etc/kubernetes/pki/ca.key").exists
 
 
+def test_finish_refuses_if_its_backup_would_have_no_keys(assert_refused):
+    no_passphrase = ("-e", '{"pki_archive_passphrase": ""}')
+    assert_refused(*read_playbook("adopt-finish"), *no_passphrase, reason="pki_archive_passphrase")
+
+
 def test_finish_is_killed(probed):
     with probed("adopt_finish, killed"):
         kill(*read_playbook("adopt-finish"), task="Delete the CA keys")
@@ -556,6 +561,11 @@ def test_finish_is_killed(probed):
 def test_finish_completes(reader, probed):
     with probed("adopt_finish, resumed"):
         reader.follow("adopt-finish")
+
+
+def test_only_the_backup_of_the_finish_has_no_secret_in_plain_text():
+    *_earlier, before, after = sorted(SURVEYED.glob("snapshots/*.db"))
+    assert [TEST_SECRET.encode() in path.read_bytes() for path in (before, after)] == [True, False]
 
 
 def test_ca_keys_and_objects_of_kubeadm_are_gone(addresses, assert_same_containers):
@@ -637,7 +647,8 @@ def test_rotation_ends_the_old_kubeconfig(reader, probed, old_kubectl):
 
 def test_status_lists_the_hardening_that_is_off_and_the_file_that_expires():
     status = run("status")
-    assert re.search(r"Note: hardening .*masters_encryption", status.output), status.last_lines
+    assert re.search(r"Note: hardening .*masters_pod_security_level", status.output), status.last_lines
+    assert "masters_encryption" not in status.output
     assert re.search(r"default/vip-m1 .{,20}/admin.conf.{,20} expires", status.flat_output), status.last_lines
 
 

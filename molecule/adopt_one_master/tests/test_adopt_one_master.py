@@ -83,7 +83,7 @@ def test_survey_asks_for_consent_to_the_outage(hosts):
     assert (refused.code != 0, "adopt_accept_downtime" in refused.flat_output) == (True, True), refused.last_lines
     assert_ok(run_playbook(*survey, *CONSENT, inventory=PLAIN))
     settings = yaml.safe_load((SURVEYED / "group_vars/all/cluster.yml").read_text(encoding="utf-8"))
-    assert (settings["cluster_network"], settings["masters_encryption"]) == ("none", True)
+    assert (settings["cluster_network"], settings["masters_encrypted_resources"]) == ("none", ["secrets"])
     (SURVEYED / "group_vars/all/secret.yml").write_text(json.dumps({"pki_passphrase": TEST_SECRET}), encoding="utf-8")
 
 
@@ -134,7 +134,9 @@ def test_finished_cluster_is_an_ordinary_one(hosts):
     variables.write_text(yaml.safe_dump({**settings, "pki_archive_external_keys": ["key1"]}))
     run("backup")
     run("drill")
+    archives = set(SURVEYED.glob("snapshots/*.pki.vault"))
     run("adopt_finish", "-e", "adopt_confirmed=kubernetes")
+    assert set(SURVEYED.glob("snapshots/*.pki.vault")) > archives
     assert run_command(hosts["m1"], f"{KUBECTL} get daemonsets --all-namespaces --output=name").split() == [
         "daemonset.apps/kube-flannel-ds"
     ]

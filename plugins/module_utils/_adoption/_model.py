@@ -15,6 +15,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption impor
 DIRECTORY = "/var/lib/quorate/adoption"
 RECORD = f"{DIRECTORY}/state.json"
 
+ENCRYPTION_SETTING = "masters_encryption"
+"""The frozen setting that says whether kubeadm's API server encrypts."""
+
 BEGUN = "begun"
 ADOPTED = "adopted"
 RETURNING = "returning"

@@ -309,7 +309,7 @@ CHECKS = (
         "member_snapshots",
         "Has the snapshot timer of each member succeeded?",
         _backups.check_snapshot_timers,
-        "Free disk space, and run `systemctl start etcd-snapshot` on the member.",
+        "Read `journalctl -u etcd-snapshot` on the member, and free disk space.",
     ),
     Check(
         "uploads",

@@ -66,3 +66,4 @@ __etcd_heals: false  # whether a spare joins without a record
 __etcd_rejoins: false  # whether damaged data is backed up before the join
 __etcd_minimum_revision: 0  # of restored data
 __etcd_replaces: {}  # the clusters that restored data replaces
+__etcd_retained_revisions: 1000  # by a compaction

@@ -5,6 +5,7 @@
     endpoints: "{{ __etcd_other_endpoints }}"
     compact: "{{ etcd_compact }}"
     defragment: "{{ etcd_defragment }}"
+    retain_revisions: "{{ __etcd_retained_revisions }}"
     threshold: "{{ etcd_defragment_threshold }}"
     minimum_bytes: "{{ etcd_defragment_minimum }}"
     free: "{{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, __etcd_free_space))) }}"

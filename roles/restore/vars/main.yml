@@ -1,6 +1,10 @@
 ---
 __restore_master: "{{ cluster_topology.masters | first }}"
-__restore_encrypts: "{{ hostvars[__restore_master].masters_encryption | default(true) }}"
+__restore_encrypts: "{{ hostvars[__restore_master].masters_encryption | default(true) | bool and __restore_plain_masters == [] }}"
+# Those that can still go back to an API server of kubeadm without encryption.
+__restore_plain_masters: >-
+  {{ cluster_topology.masters | map('extract', hostvars) | selectattr('ansible_facts.host_observation.needs_plain_secrets', 'defined')
+  | map(attribute='inventory_hostname') | list }}
 __restore_resources: "{{ hostvars[__restore_master].masters_encrypted_resources | default(['secrets']) | quorate.kubernetes.as_list }}"
 __restore_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 __restore_snapshots: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots', true) }}"

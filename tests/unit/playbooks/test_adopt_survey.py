@@ -88,6 +88,7 @@ def test_inventory_of_the_survey_is_accepted_and_no_key_is_logged(run, tmp_path)
     secrets = [BOX_KEYS[0]["secret"], *(text.splitlines()[2] for text in private_files(raw()).values() if text)]
     assert not [secret for secret in secrets if secret in output]
     assert '"mask"' not in output
+    assert "masters_encryption" not in (tmp_path / "surveyed/group_vars/all/cluster.yml").read_text()
     assert (tmp_path / "surveyed/pki/kubernetes/ca.crt").read_text() == certificate("ca")
     scale = _scale.parse((tmp_path / "surveyed/pki/scale.json").read_bytes())
     assert scale == _scale.ScaleRecord(pool_checks=True, dns_port=53)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
     _dns,
@@ -90,7 +91,7 @@ def _find_lost_settings(
     """Return the settings that a host has today, and would lose with these inventory variables."""
     proposed = proposal.variables[host.name]
     lost = list(_find_missing_values(proposed["cluster_versions"], versions, "cluster_versions"))
-    for name, value in _values.without_keys(proposed, "cluster_versions", "node_address").items():
+    for name, value in _values.without_keys(proposed, "cluster_versions", "node_address", ENCRYPTION_SETTING).items():
         lost += _find_missing_values(value, _user_inventory.read_variable(variables, name), name)
 
     if host.is_master and proposed["addons_coredns"] and _user_inventory.read_variable(variables, "addons_coredns"):

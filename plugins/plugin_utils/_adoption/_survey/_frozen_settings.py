@@ -12,6 +12,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
     _containerd,
@@ -52,7 +53,7 @@ MASTER_SETTINGS = (
     ("etcd_flags", "name"),
     ("etcd_flags", "data-dir"),
     ("etcd_flags", "wal-dir"),
-    ("masters_encryption",),
+    (ENCRYPTION_SETTING,),
     ("masters_encrypted_resources",),
     ("masters_api_server_flags", "service-account-issuer"),
     ("masters_api_server_flags", "api-audiences"),
@@ -90,11 +91,12 @@ def collect_settings(*, host: str, topology: Topology, variables: Mapping[str, A
 
 
 def find_differences(
-    recorded: Mapping[str, Any], *, host: str, topology: Topology, variables: Mapping[str, Any]
+    recorded: Mapping[str, Any], *, host: str, topology: Topology, variables: Mapping[str, Any], finishes: bool = False
 ) -> list[str]:
     """Return a sentence for each frozen setting that the inventory changes.
 
-    C(recorded) comes from the host, so it may be anything.
+    C(recorded) comes from the host, so it may be anything. C(finishes) is true in adopt_finish, which turns the
+    encryption on. Until then, an inventory that does not name it leaves it off.
     """
     if host not in topology["hosts"]:
         return [f"{host} is missing in the inventory, but no host can leave before adopt_finish."]
@@ -103,6 +105,8 @@ def find_differences(
         recorded_value = _values.get_nested(recorded, name)
         if not isinstance(recorded_value, str):
             return [f"The record of the adoption on {host} is damaged: it lacks settings of the cluster."]
+        if (name, recorded_value) == (ENCRYPTION_SETTING, "false") and (finishes or variables.get(name) is None):
+            continue
         if value != recorded_value:
             differences.append(
                 f"On {host}, {name} is {_format_value(value)} in the inventory, "

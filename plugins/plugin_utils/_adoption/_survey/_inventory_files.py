@@ -10,6 +10,7 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _dns, _group_vars, _values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._group_vars import (
     ADDRESS_VARIABLES,
@@ -44,9 +45,6 @@ COMMENTS = {
     ),
     "masters_authentication_config": (
         "With conditions: null, anonymous requests reach every path that RBAC allows them."
-    ),
-    "masters_encryption": (
-        "It cannot change before adopt_finish: the API servers of kubeadm must be able to read all Secrets."
     ),
     "masters_pod_security_level": "New clusters have baseline, which may refuse pods that run today.",
     "node_modules": "Only those that the host can load.",
@@ -90,7 +88,8 @@ def render_files(cluster: KubeadmCluster, variables: HostVariables, connections:
     running = variables[cluster.masters[0].name].get("cluster_versions", {})
     hostvars = {}
     for host, proposed in _group_vars.generalize(cluster, variables).items():
-        values = _values.without_keys(add_user_choices(cluster, proposed), *ADDRESS_VARIABLES)
+        # The hosts record a missing encryption until adopt_finish. In the inventory, it would stay off for ever.
+        values = _values.without_keys(add_user_choices(cluster, proposed), *ADDRESS_VARIABLES, ENCRYPTION_SETTING)
         chosen_versions = _values.without_keys(values.pop("cluster_versions"), *running)
         hostvars[host] = {**values, "cluster_versions": chosen_versions} if chosen_versions else values
     common = _group_vars.find_common(cluster, hostvars)

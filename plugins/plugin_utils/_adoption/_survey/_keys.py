@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_uses, _survey_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER, PKI
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _kubeadm_files
@@ -135,9 +136,11 @@ def survey_encryption(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
             "Several encryption keys count as an unfinished rotation. "
             "After adopt_finish, rotate_keys drops all but the first."
         )
-    yield ImportedSetting("masters_encryption", bool(encrypted_resources))
+    yield ImportedSetting(ENCRYPTION_SETTING, bool(encrypted_resources))
     if encrypted_resources:
         yield ImportedSetting("masters_encrypted_resources", encrypted_resources)
+    else:
+        yield Difference("adopt_finish encrypts the Secrets in etcd, unless you set masters_encryption: false.")
 
 
 def _find_unsupported_providers(entries: Iterable[Mapping[str, Any]]) -> list[str]:

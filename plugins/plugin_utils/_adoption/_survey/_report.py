@@ -12,6 +12,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
     show_hosts,
     show_name,
@@ -157,7 +158,7 @@ def _describe_imported_settings(proposal: Proposal) -> list[str]:
     """Return a line for each setting. It names the hosts unless all of them have the setting."""
     hosts_by_summary: dict[str, list[str]] = {}
     for host, variables in proposal.variables.items():
-        for name, value in _values.without_keys(variables, *_group_vars.ADDRESS_VARIABLES).items():
+        for name, value in _values.without_keys(variables, *_group_vars.ADDRESS_VARIABLES, ENCRYPTION_SETTING).items():
             hosts_by_summary.setdefault(_summarise_setting(name, value), []).append(host)
 
     lines = ["The CAs, the service account signing key, the data of etcd, and the names and addresses of the nodes."]

@@ -41,6 +41,7 @@ def problems(changes, *edits):
         {},
         {"workers_kubelet_config": {"maxPods": 200}, "node_metrics": True},
         {"masters_encryption": "no"},
+        {"masters_encryption": None},
         {"masters_pod_security_level": "baseline", "adopt_accept_differences": "masters_pod_security_level"},
     ],
     ids=str,
