@@ -67,6 +67,7 @@ action_groups:
     - maintenance_check
     - maintenance_record
     - manifests
+    - master_keys_info
     - node
     - nodes_info
     - package_locks_info
@@ -81,6 +82,7 @@ action_groups:
     - pool_nodes
     - preflight
     - reboot_plan
+    - rebuilt_pki
     - remote_snapshot
     - remote_state
     - removal_plan

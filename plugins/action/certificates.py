@@ -108,7 +108,7 @@ class ActionModule(_host_action.HostAction):
         for authority in sorted(authorities):
             # In check mode on a new cluster the CAs do not exist yet, and nothing is signed.
             if store.exists(authority) or not self._task.check_mode:
-                store.check_signer(authority)
+                store.check_signer(authority, store.choose_client_ca_file(authority))
 
     def _observe(self, wanted: Sequence[Any], task_vars: dict[str, Any]) -> tuple[Observation, bool]:
         """Return the state of the certificates, and whether the host had to be contacted for it.
@@ -296,7 +296,8 @@ def _sign(
     )
     # No certificate outlives its CA.
     life = datetime.timedelta(days=certificate.days or _model.MAX_DAYS)
-    content = store.sign(certificate.authority, subject, public_key=public_key, csr=csr, life=life)
+    ca_file = store.choose_client_ca_file(certificate.authority)
+    content = store.sign(certificate.authority, subject, public_key=public_key, csr=csr, life=life, certificate=ca_file)
     return {"content": content, "public_key": _x509.hash_public_key(public_key), "rekey": request["new_key"]}
 
 

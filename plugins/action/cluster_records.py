@@ -65,6 +65,9 @@ class ActionModule(_base.LocalAction):
             if memory.checked and memory.pki.stages != document.rotation["stages"]:
                 rotation = _document.RotationStatus(number=document.rotation["number"] + 1, stages=memory.pki.stages)
                 document = dataclasses.replace(document, rotation=rotation)
+            if memory.checked and memory.pki.scale not in ("", document.scale["record"]):
+                scale = _document.ScaleCopy(number=document.scale["number"] + 1, record=memory.pki.scale)
+                document = dataclasses.replace(document, scale=scale)
             memory.document = _with_backup_and_drill(document, arguments)
 
         lock.offer(memory.sign_document(), replaces_foreign=memory.checked)

@@ -101,7 +101,7 @@ def _plan(
     if arguments["keep_server"]:
         wanted = _kubeconfig.keep_server(wanted, text)
     options: dict[str, Any] = {
-        "issuer": store.read_issuer(AUTHORITY),
+        "issuer": store.read_issuer(AUTHORITY, store.choose_client_ca_file(AUTHORITY)),
         "authorities": store.read_known(AUTHORITY),
         "renew_before_days": arguments["renew_before_days"],
         "now": time.time(),

@@ -589,7 +589,7 @@ def _add_cluster_records(state: _CheckState, templates: _templates.Templates) ->
         inventory, directory=directory, upgrades=state.playbook.upgrades, hosts=play_hosts
     )
     inventory, dns_problems = _dns_port.add_dns_port(inventory, source=templates.source)
-    state.inventory = inventory
+    state.inventory = dataclasses.replace(inventory, is_new=False) if state.playbook.lacks_pki else inventory
     # The port of CoreDNS comes from the scale record, so it cannot be judged without that.
     state.problems += scale_problems or dns_problems
     state.problems += version_problems
@@ -609,7 +609,8 @@ def _check_inventory(state: _CheckState) -> None:
     inventory = state.inventory
     settings = state.parsed.settings
     state.problems += _state_directory.check_pki_directory(settings, folder=state.state_directory)
-    state.problems += _ca_check.find_problems(state.store)
+    if not state.playbook.lacks_pki:
+        state.problems += _ca_check.find_problems(state.store)
     state.problems += _topology.find_problems(inventory)
     state.problems += _flag_checks.find_problems(inventory)
     state.problems += _cloud_names.find_problems(inventory)

@@ -131,6 +131,10 @@ options:
         description: The host whose maintenance it ends.
         type: str
         default: ""
+      lacks_pki:
+        description: Internal. Whether the cluster runs although its PKI directory is missing or cannot be opened.
+        type: bool
+        default: false
       waits_for_lock:
         description: Whether it waits for another run, for up to C(cluster_lock_timeout) seconds.
         type: bool

@@ -6,6 +6,7 @@ Each test continues from the state that the previous one left.
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import json
 import shutil
 import tarfile
@@ -163,3 +164,22 @@ class TestReadme:
         assert not (user.home / INSTALLED / "docs/glossary.md").exists()
         assert_unchanged(user.follow("update-preview"))
         user.follow("update-apply")
+
+    def test_fresh_checkout_recovers_the_cluster_without_pki_and_backups(self, user):
+        kubectl = "kubectl --kubeconfig inventory/admin.kubeconfig"
+        (user.home / "value").write_text(TEST_SECRET)
+        user.type(f"{kubectl} create secret generic kept --from-file=$HOME/value")
+        recorded = (user.directory / "inventory/pki/scale.json").read_text()
+        user.type("cp inventory/admin.kubeconfig ~/former.kubeconfig && rm ~/cluster.passphrase")
+        user.type("git add inventory/hosts.yml inventory/group_vars && rm -r inventory && git checkout -- inventory")
+
+        assert "-e rotate_lost=pki" in user.type(f"{PLAYBOOK}site", fails=True).output
+        assert "This is lost:" in user.follow("lost-pki").output
+        user.follow("lost-pki-switch")
+
+        stored = user.type(f"{kubectl} get secret kept --output=jsonpath={{.data.value}} | base64 --decode | sha256sum")
+        assert stored.output.split()[0] == hashlib.sha256(TEST_SECRET.encode()).hexdigest()
+        assert list_ready_nodes(user.type(f"{kubectl} get nodes")) == NODES
+        assert (user.directory / "inventory/pki/scale.json").read_text() == recorded
+        user.type("kubectl --kubeconfig ~/former.kubeconfig get nodes", fails=True)
+        assert_unchanged(user.type(f"{PLAYBOOK}site"))

@@ -62,7 +62,20 @@ class Planner:
 
     def _plan_certificate(self, wanted: _model.Certificate) -> Optional[_plan.CertificateStep]:
         facts = self._read_facts(wanted, self._store.read_known(wanted.authority))
-        return _plan.plan_certificate(wanted, facts, **self._build_options(wanted))
+        step = _plan.plan_certificate(wanted, facts, **self._build_options(wanted))
+        if step and step.verb == "renew" and self._lasts_until_next_stage(wanted, facts):
+            return None
+        return step
+
+    def _lasts_until_next_stage(self, wanted: _model.Certificate, facts: _plan.CertificateFacts) -> bool:
+        """Return whether a valid certificate stays while a rotation adds the successor of a CA without a key.
+
+        Running components do not accept that successor yet, and the next stage replaces all certificates.
+        """
+        if self._store.choose_client_ca_file(wanted.authority) != _authority.NEXT_CERTIFICATE:
+            return False
+        content = facts.content
+        return bool(facts.key and facts.key_matches and content and content.not_after > self._now)
 
     def plan_renewal(self, wanted: _model.Certificate) -> Optional[tuple[_model.Certificate, _plan.CertificateStep]]:
         """Plan the renewal of a certificate that the host already has, for the option renew_only."""

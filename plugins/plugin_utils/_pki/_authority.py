@@ -54,6 +54,8 @@ TOKEN_KEY_HISTORY = "pools/token-keys.txt"
 """The digests of all token keys, one on each line and the oldest first. The first rotation creates it."""
 RETIRED_PASSPHRASES = "retired-passphrases.txt"
 """A salted hash of each passphrase that was replaced, one on each line and the oldest first."""
+LOST_IDS = "lost.json"
+"""Only a directory that was rebuilt from the masters has it: the IDs of lost keys that the cluster may still name."""
 
 ENCRYPTION_FILES = (SNAPSHOT_KEYS, FORMER_ENCRYPTION_KEYS, ENCRYPTION_KEYS)
 SECRET_FILES = (
@@ -201,9 +203,9 @@ class AuthorityStore:
                 by_fingerprint[_x509.fingerprint(certificate)] = certificate
         return list(by_fingerprint.values())
 
-    def read_issuer(self, authority: str) -> Optional[_plan.Issuer]:
+    def read_issuer(self, authority: str, certificate: str = CERTIFICATE) -> Optional[_plan.Issuer]:
         """Return the current signing certificate, or None if the CA does not exist yet."""
-        chain = self.read_certificates(f"{authority}/{CERTIFICATE}")
+        chain = self.read_certificates(f"{authority}/{certificate}")
         if not chain:
             return None
         return _plan.Issuer(
@@ -324,7 +326,7 @@ class AuthorityStore:
         return IssuedPair(certificate, _x509.dump_private_key(key).decode(), self.read_trusted(authority))
 
     def choose_client_ca_file(self, authority: str) -> str:
-        """Return the name of the file with the CA that signs the certificates of L(issue).
+        """Return the name of the file with the CA that signs now.
 
         If the key of the CA is lost, the next CA signs as soon as hosts trust it. Otherwise a rotation could not
         replace a CA without a key, because its first stage needs such certificates.

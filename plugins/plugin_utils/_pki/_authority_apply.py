@@ -18,7 +18,7 @@ import os
 import secrets
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, Optional
+from typing import TYPE_CHECKING, Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
@@ -32,9 +32,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _x509,
 )
 
+if TYPE_CHECKING:
+    from cryptography import x509
+
 LOCK = ".lock"
 SECRETS = (_authority.SIGNING_KEY, _authority.ENCRYPTION_KEYS)
 EXPIRY_WARNING_DAYS = 90
+_KUBEADM_NAMES = ("kubernetes", "etcd-ca", "front-proxy-ca")
 _CERTIFICATE_FILES = (_authority.CERTIFICATE, _authority.TRUSTED, _authority.FORMER, _authority.NEXT_CERTIFICATE)
 
 
@@ -277,7 +281,7 @@ class AuthorityMaker:
     ) -> None:
         """Create the certificate of a CA for its key."""
         key = self._read_made_key(f"{authority}/{key_name}")
-        name = _build_common_name(authority, key)
+        name = _build_common_name(authority, key.public_key())
         now = datetime.datetime.now(tz=datetime.timezone.utc)
         certificate = _x509.make_authority(name, key, days=self._settings.days, now=now)
         self.write(f"{authority}/{certificate_name}", _x509.dump_bundle([certificate]).encode())
@@ -286,7 +290,9 @@ class AuthorityMaker:
         """Create the signing request for the next key of an intermediate CA."""
         key = self._read_made_key(f"{authority}/{_authority.NEXT_KEY}")
         current = self._store.read_certificates(f"{authority}/{_authority.CERTIFICATE}")[0]
-        request = _x509.make_authority_request(_build_common_name(authority, key), key, predecessor=current)
+        request = _x509.make_authority_request(
+            _build_common_name(authority, key.public_key()), key, predecessor=current
+        )
         self.write(f"{authority}/{_authority.NEXT_REQUEST}", request.encode())
 
     def _read_made_key(self, name: str) -> _x509.PrivateKey:
@@ -335,9 +341,15 @@ class AuthorityMaker:
             self.write(name, _x509.dump_private_key(key, self._settings.passphrase))
 
 
-def _build_common_name(authority: str, key: _x509.PrivateKey) -> str:
+def is_generated(authority: str, certificate: x509.Certificate) -> bool:
+    """Return whether a CA has the name that the collection or kubeadm gives one."""
+    names = (_build_common_name(authority, certificate.public_key()), *_KUBEADM_NAMES)
+    return certificate.subject.rfc4514_string() in [f"CN={name}" for name in names]
+
+
+def _build_common_name(authority: str, public_key: object) -> str:
     """The name is unique, so that a rotated CA cannot be confused with the old one."""
-    return f"{authority.replace('_', '-')}-ca-{_x509.hash_public_key(key.public_key())[:8]}"
+    return f"{authority.replace('_', '-')}-ca-{_x509.hash_public_key(public_key)[:8]}"
 
 
 def _build_directory_step(path: str) -> AuthorityStep:

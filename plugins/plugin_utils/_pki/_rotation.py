@@ -284,6 +284,9 @@ class Rotation:
         next_chain = self._read_certificates(authority, NEXT_CERTIFICATE)
         if next_chain:
             return USE if next_chain[0] in self._store.read_trusted_certificates(authority) else ADD
+        # Also if its own rotation has not ended. The new one drops all former CAs.
+        if self._store.is_without_key(authority):
+            return ADD
 
         former_cas = self._read_former_cas(authority)
         chain = self._read_certificates(authority, CERTIFICATE)
@@ -314,6 +317,12 @@ class Rotation:
         if self._store.find_external_signer(name) or self._read_certificates(name, NEXT_CERTIFICATE):
             return False
         return self._is_intermediate(name)
+
+    def _may_have_key_elsewhere(self, authority: str) -> bool:
+        """Return whether a CA without its key was provided by the user, who may still have that."""
+        if self._self_signed or not self._store.is_without_key(authority):
+            return False
+        return not _authority_apply.is_generated(authority, self._read_certificates(authority, CERTIFICATE)[0])
 
     def _has_request(self, authority: str) -> bool:
         """Return whether there is a signing request for the next key."""
@@ -347,6 +356,13 @@ class Rotation:
             )
         elif self._needs_issuer(authority):
             raise _authority.AuthorityError(self.explain_waiting([authority]))
+        elif self._may_have_key_elsewhere(authority):
+            raise _authority.AuthorityError(
+                f"The rotation has not begun, because the CA {authority} is your own: "
+                f"{self._describe_issuer(authority)}. Put its {KEY} or its external signer into "
+                f"{self._store.path(authority)}, or a new CA as {NEXT_CERTIFICATE} and {NEXT_KEY}, and run again. "
+                "To replace it with a self-signed CA, add -e rotate_to_self_signed=true."
+            )
         else:
             verb = "make"
             if self._is_intermediate(authority):

@@ -34,6 +34,13 @@ class PassphraseStatus(TypedDict):
     change: str
 
 
+class ScaleCopy(TypedDict):
+    """The text of the C(record) scale.json, for a lost pki, and a C(number) that grows with each change of it."""
+
+    number: int
+    record: str
+
+
 class BackupStatus(TypedDict):
     """The C(time) of the last good backup, and whether it includes the C(keys).
 
@@ -68,6 +75,7 @@ class Document:
     backup: BackupStatus = dataclasses.field(default_factory=lambda: BackupStatus(time=0, keys=False))
     drill: DrillStatus = dataclasses.field(default_factory=lambda: DrillStatus(time=0, snapshot="", begun=0))
     passphrases: PassphraseStatus = dataclasses.field(default_factory=lambda: PassphraseStatus(number=0, change=""))
+    scale: ScaleCopy = dataclasses.field(default_factory=lambda: ScaleCopy(number=0, record=""))
 
 
 def merge(*documents: Document) -> Document:
@@ -81,8 +89,14 @@ def merge(*documents: Document) -> Document:
     drill = max(documents, key=lambda document: document.drill["time"]).drill
     last_begun = max(document.drill["begun"] for document in documents)
     passphrases = max(documents, key=lambda document: document.passphrases["number"]).passphrases
+    scale = max(documents, key=lambda document: document.scale["number"]).scale
     return Document(
-        records=records, rotation=rotation, backup=backup, drill={**drill, "begun": last_begun}, passphrases=passphrases
+        records=records,
+        rotation=rotation,
+        backup=backup,
+        drill={**drill, "begun": last_begun},
+        passphrases=passphrases,
+        scale=scale,
     )
 
 

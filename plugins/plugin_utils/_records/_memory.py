@@ -78,7 +78,11 @@ class Memory:
 
 def derive_secrets(store: _authority.AuthorityStore) -> list[str]:
     """Return the secrets that sign and verify documents, the current one first."""
-    return [hmac.new(pem, b"records", "sha256").hexdigest() for pem in store.read_signing_keys()]
+    return [derive_secret(pem) for pem in store.read_signing_keys()]
+
+
+def derive_secret(signing_key: bytes) -> str:
+    return hmac.new(signing_key, b"records", "sha256").hexdigest()
 
 
 def refresh_pki(store: _authority.AuthorityStore) -> None:

@@ -404,7 +404,8 @@ class State:
             raise StorageError(
                 f"{name} in {self.storage.path} cannot be opened: {str(error).rstrip('.')}. "
                 "Check pki_archive_passphrase. If a colleague has changed it, update your inventory. "
-                "To change it yourself, run the playbook rotate_passphrases with rotate_former_passphrases."
+                "To change it yourself, run the playbook rotate_passphrases with rotate_former_passphrases. "
+                "If it is lost, see docs/backup.md#a-passphrase-is-lost."
             ) from None
         for path in files:
             if os.path.isabs(path) or ".." in path.split("/"):

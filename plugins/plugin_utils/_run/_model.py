@@ -35,6 +35,7 @@ class Playbook:
     keeps_etcd: bool = False  # whether the members of etcd stay as they are
     replaces_etcd: bool = False  # whether it replaces their data
     changes_passphrases: bool = False  # whether rotate_former_passphrases also open keys and archives
+    lacks_pki: bool = False  # whether the cluster runs although its pki is missing or cannot be opened
     ignores_maintenance: bool = False  # whether it treats a host that is out for maintenance like any other
     needs_all_hosts: bool = False  # whether it is refused while a host is out for maintenance
     needs_all_members: bool = False  # likewise, while a member of etcd is

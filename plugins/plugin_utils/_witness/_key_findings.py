@@ -23,9 +23,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._findi
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._host_report import HostReport
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._pki_summary import PkiSummary
 
+REBUILD = "run the playbook rotate_ca with -e rotate_lost=pki -e rotate_until=add"
 UPDATE_PKI = (
     "Update your copy of the directory from Git, from the person who ran the last rotation, "
-    "or from the newest backup archive"
+    f"or from the newest backup archive. If no such copy exists, move the directory away, and {REBUILD}"
 )
 
 MESSAGES = {
@@ -36,7 +37,8 @@ MESSAGES = {
     ),
     Kind.MISSING_KEYS: (
         "{pki} lacks {reasons}, which is in use on {hosts}",
-        "Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens",
+        "Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens. "
+        f"Without a backup, {REBUILD}",
     ),
     Kind.OLDER_KEYS: ("{pki} is older than the cluster: on {hosts}, {reasons}", UPDATE_PKI),
     Kind.NEWER_KEYS: (
@@ -45,7 +47,7 @@ MESSAGES = {
     ),
     Kind.OTHER_POOL_KEYS: (
         "{pki}/{reasons} lacks the CA or the token key of {hosts}, so the pools would be cut off",
-        f"{UPDATE_PKI}. If it is lost, delete {_pool_secrets.RECORD} on all masters, run site, "
+        f"{UPDATE_PKI}. If only the keys of pools are lost, delete {_pool_secrets.RECORD} on all masters, run site, "
         "and replace the machines",
     ),
 }
@@ -69,6 +71,15 @@ def check_hosts(pki: PkiSummary, reports: Sequence[HostReport]) -> Iterator[Find
             differing_hosts.add(report.host)
             differences.extend(host_differences)
     if 2 * len(differing_hosts) <= len(reports):
+        return
+    if not pki.ca_certificates:
+        yield Finding(
+            Kind.OTHER_AUTHORITIES,
+            f"{pki.directory} has no CAs, but a cluster is installed on {show_hosts(differing_hosts)}",
+            "Correct pki_directory, or get the directory from a colleague or from a backup. "
+            f"If it is lost, {REBUILD}, which keeps Secrets and workloads: see docs/recover.md#pki-is-lost. "
+            "To use a host for another cluster, reset it first",
+        )
         return
     for kind, (template, remedy) in MESSAGES.items():
         reasons = dict.fromkeys(difference.reason for difference in differences if difference.kind == kind)
@@ -140,7 +151,7 @@ def _compare_pool_ca(pki: PkiSummary, report: HostReport) -> Iterator[Difference
 
 
 def _compare_token_key(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
-    if not report.pools or report.pools["token_key"] == pki.token_key:
+    if not report.pools or report.pools["token_key"] in (pki.token_key, *pki.lost):
         return
     newest_first = pki.generations.get(_rotation.POOL_TOKENS, ())
     former_keys = newest_first[newest_first.index(pki.token_key) + 1 :] if newest_first else ()
@@ -193,6 +204,8 @@ def _compare_rotations(pki: PkiSummary, report: HostReport) -> Iterator[Differen
 def check_rotations(pki: PkiSummary, recorded: Mapping[str, Mapping[str, str]]) -> Iterator[Finding]:
     """Report stages that the cluster has recorded and pki has not reached. The hosts may not show them yet."""
     for name, rotation in recorded.items():
+        if rotation["new"] in pki.lost:
+            continue
         stage = rotation["stage"]
         is_only_added = stage != _rotation.ADD and pki.stages.get(name) == {**rotation, "stage": _rotation.ADD}
         if is_only_added or rotation["new"] not in pki.generations.get(name, ()):

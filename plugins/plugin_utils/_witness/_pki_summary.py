@@ -8,9 +8,12 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import hashlib
+import json
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _rotation, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report
 
@@ -29,6 +32,8 @@ class PkiSummary:
         stages: For each unfinished rotation, its last C(stage) and the ID of its C(new) CA or key.
         signing_keys: The digests of the key that signs tokens, and of the former one.
         token_key: The digest of the key for the tokens of pools.
+        lost: The IDs of the keys that were lost before the directory was rebuilt from the masters.
+        scale: The content of scale.json.
     """
 
     directory: str = ""
@@ -40,6 +45,8 @@ class PkiSummary:
     stages: Mapping[str, Mapping[str, str]] = dataclasses.field(default_factory=dict)
     signing_keys: Sequence[str] = ()
     token_key: str = ""
+    lost: Sequence[str] = dataclasses.field(default_factory=list)
+    scale: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -67,6 +74,13 @@ def summarize(store: _authority.AuthorityStore) -> PkiSummary:
         trusted[_rotation.ENCRYPTION] = [key["name"] for key in store.read_encryption_entries()]
     with skip_damaged:
         token_key = _pool_secrets.read_token_key_digest(store)
+
+    lost = []
+    with contextlib.suppress(_authority.AuthorityError, ValueError):
+        lost = json.loads(store.read(_authority.LOST_IDS) or b"[]")
+    scale = ""
+    with skip_damaged:
+        scale = _local.decode_text(store.read(_scale.FILE) or b"")
 
     unfinished = _rotation.read_unfinished(store)
     generations = dict(trusted)
@@ -102,6 +116,8 @@ def summarize(store: _authority.AuthorityStore) -> PkiSummary:
         stages=stages,
         signing_keys=[hashlib.sha256(pem).hexdigest() for pem in store.read_signing_keys()],
         token_key=token_key,
+        lost=lost,
+        scale=scale,
     )
 
 

@@ -1,5 +1,5 @@
 ---
-# PKI directory on the control node. By default in the cluster directory. Keep a backup, because it cannot be created again.
+# PKI directory on the control node. By default in the cluster directory. Keep a backup: without one, its loss costs a rotation of the CAs.
 # To use your own CAs, put ca.crt and ca.key into its directories kubernetes, etcd and front_proxy before the first run.
 pki_directory: "{{ cluster_topology.directory }}/pki"
 

@@ -18,8 +18,11 @@ rotate_ignore_kubeadm_files: false
 # Whether etcd and all API servers may restart together, if they still run with a CA that a rotation has dropped.
 rotate_accept_downtime: false
 
-# Whether a self-signed CA may replace an intermediate CA. Otherwise the run writes a signing request for its issuer, and stops.
+# Whether a self-signed CA may replace an intermediate CA, or your own CA whose key is missing. Otherwise the run stops, and says what it needs.
 rotate_to_self_signed: false
+
+# What is lost for good: none, pki or passphrase. rotate_ca then rebuilds pki from the masters. Set it for one run only, as an extra variable.
+rotate_lost: none
 
 # The passphrases that the playbook rotate_passphrases replaces by those of the inventory.
 rotate_former_passphrases: []

@@ -55,9 +55,16 @@ argument_specs:
           - This is needed only if the key of the former etcd CA is not in the PKI directory.
         type: bool
         default: false
+      rotate_lost:
+        description:
+          - What is lost for good. C(rotate_ca) then rebuilds the PKI directory from the masters. Set it for one run only, as an extra variable.
+          - V(pki) is refused beside any copy that may be current. V(passphrase) goes on beside the copies that cannot be opened.
+        type: str
+        choices: [none, pki, passphrase]
+        default: none
       rotate_to_self_signed:
         description:
-          - Whether a self-signed CA may replace an intermediate CA. Otherwise the run writes a signing request for its issuer, and stops.
+          - Whether a self-signed CA may replace an intermediate CA, or your own CA whose key is missing. Otherwise the run stops, and says what it needs.
         type: bool
         default: false
       rotate_former_passphrases:

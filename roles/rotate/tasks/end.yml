@@ -21,8 +21,16 @@
   # It has no result if the last stage was left out.
   when: rotate_stage.postponed | default('') | length > 0
 
+- name: Note how the recovery of a lost pki goes on
+  quorate.kubernetes.summary:
+    next:
+      - restart the workloads that use the API, and give users new kubeconfigs. They then trust the old and the new CA.
+      - run this command again, with -e rotate_ignore_outdated_clients=true in place of rotate_until. Until then no backup is whole.
+    state: noted
+  when: __rotate_recovers
+
 - name: Report whether a backup follows
   ansible.builtin.debug:
     msg: "{{ __rotate_backup_follows if pki_archive_passphrase | default(rotate_pki_passphrase) | length > 0 else __rotate_no_backup }}"
   # A preview has rotated nothing.
-  when: not ansible_check_mode
+  when: not ansible_check_mode and not __rotate_recovers

@@ -5,6 +5,7 @@
 # A step runs only if a host needs it.
 #
 #   STEP                                                    HOSTS     TASK FILE                  MODULES
+#   Rebuild a lost pki from the masters                     together  rebuild.yml                master_keys_info, rebuilt_pki
 #   Change the CAs and keys on the control node             together  stage.yml                  rotation, kubeadm_files_info, adoption_plan, components
 #   Find out which resources have encrypted values in etcd  once      encryption_keys.yml        etcd_encryption_info
 #   Find pods that trust only the old CA                    once      api_clients.yml            api_clients_info

@@ -1,6 +1,7 @@
 ---
 __rotate_chosen: "{{ rotate_only | quorate.kubernetes.as_declared('rotate_only') | unique or __rotate_names }}"
 __rotate_expired: "{{ rotate_before.expired | default([]) }}"
+__rotate_recovers: "{{ rotate_lost != 'none' and rotate_until == 'add' }}"
 __rotate_stops_etcd: "{{ 'etcd' in __rotate_expired or rotate_before.downtime | default(false) }}"
 
 __rotate_backup_follows: >-

@@ -12,7 +12,7 @@ import json
 import re
 import time
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _mask, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
     _lost_address,
     _model,
@@ -25,6 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _m
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
 from tests import observations
 from tests.bench.played import connections, witness
 from tests.bench.played.api import API_SERVER, Server
@@ -57,6 +58,12 @@ class Host(Server):
 
     def witness(self, given):
         return {"testimony": witness.testify(self, given["question"])}
+
+    def master_keys_info(self, given):
+        contents = {path: self.state["contents"].get(path) or "" for path in given["paths"]}
+        records = self.path(_claim.RECORDS)
+        contents[_claim.RECORDS] = records.read_text() if records.exists() else ""
+        return {"masked": _mask.apply_mask({"contents": contents, "corefiles": None}, given["mask"])}
 
     def connection_probe(self, given):
         return {"answer": connections.take_step(self, given)}

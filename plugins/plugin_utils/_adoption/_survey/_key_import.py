@@ -1,32 +1,29 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: imports the keys of a kubeadm cluster into pki_directory.
-
-The next run would create whatever a partial import lacks. So the directory is filled under another name, and then
-renamed.
-"""
+"""Private to quorate.kubernetes: imports the keys of a kubeadm cluster into pki_directory."""
 
 from __future__ import annotations
 
 import dataclasses
 import os
-import shutil
 import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer, _keys
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+    _authority,
+    _authority_apply,
+    _staging,
+    _x509,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
-
-STAGING_SUFFIX = ".importing"
 
 
 @dataclasses.dataclass(frozen=True, repr=False)
@@ -108,21 +105,8 @@ def build_scale_record(topology: Topology) -> _scale.ScaleRecord:
 
 def write(directory: str, keys: ClusterKeys, *, passphrase: str, record: _scale.ScaleRecord) -> None:
     """Create a complete pki_directory with these keys, or leave it as it is."""
-    target = os.path.realpath(directory)
-    staging = _authority.AuthorityStore(target + STAGING_SUFFIX, passphrase)
-    # A killed run may have left the directory. The masters still have all its keys.
-    shutil.rmtree(staging.directory, ignore_errors=True)
-    try:
-        _fill_store(staging, keys, passphrase=passphrase, record=record)
-        _authority.keep_out_of_git(target)
-        os.rename(staging.directory, target)
-        _files.sync_directory(os.path.dirname(target))
-    except OSError as error:
-        raise _local.LocalError(
-            f"Importing the keys into {target} failed: {error.strerror}. It must not be a mount point."
-        ) from error
-    finally:
-        shutil.rmtree(staging.directory, ignore_errors=True)
+    with _staging.create_store(directory, passphrase) as store:
+        _fill_store(store, keys, passphrase=passphrase, record=record)
 
 
 def _fill_store(
@@ -135,8 +119,6 @@ def _fill_store(
     )
     maker = _authority_apply.AuthorityMaker(store, settings)
 
-    _local.make_private_directory(store.directory)
-    _git.ignore_file(store.directory)
     for name in (*keys.private, _authority.ENCRYPTION_KEYS):
         _local.make_private_directory(os.path.dirname(store.path(name)))
     for name, pem in keys.certificates.items():
@@ -151,6 +133,3 @@ def _fill_store(
 
     maker.carry_out()
     maker.check()
-    problem = next(store.problems(), "")
-    if problem:
-        raise _authority.AuthorityError(problem)

@@ -410,3 +410,16 @@ def test_order_of_encryption_keys_in_each_stage(
     assert [key["name"] for key in directory.store().read_encryption_entries(_authority.FORMER_ENCRYPTION_KEYS)] == [
         old
     ]
+
+
+def test_own_root_without_its_key_is_not_replaced_silently(directory: Directory) -> None:
+    now = datetime.datetime.now(tz=datetime.timezone.utc)
+    own = _x509.make_authority("example-root", _x509.make_key("ecdsa-p256"), days=100, now=now)
+    (directory.path / "etcd/ca.crt").write_text(_x509.dump_bundle([own]))
+    (directory.path / "etcd/ca.key").unlink()
+    before = directory.files()
+    with pytest.raises(_authority.AuthorityError, match="your own: CN=example-root"):
+        directory.rotation().carry_out(["kubernetes", "etcd"], "add")
+    assert directory.files() == before
+    _rotation.Rotation(directory.store(), SETTINGS, self_signed=True).carry_out(["etcd"], "add")
+    assert directory.rotation().find_next_stage("etcd") == "use"

@@ -322,10 +322,7 @@ def test_awx_job_that_lacks_a_worker(world, options, stops, accepted):
 
 
 def test_run_without_keys_meets_a_cluster(world):
-    assert refused(validate({"m3": world["master"]}, _pki_summary.PkiSummary())) == [
-        Kind.OTHER_AUTHORITIES,
-        Kind.MISSING_KEYS,
-    ]
+    assert refused(validate({"m3": world["master"]}, _pki_summary.PkiSummary())) == [Kind.OTHER_AUTHORITIES]
 
 
 def test_masters_without_an_api_server_tell_by_their_certificates_and_records(world):
