@@ -49,7 +49,7 @@ WITHOUT_REMOTE = ("94307ed6", "679dc41d")
 # Its lab has pinned an older runc. The takeover removes the pin.
 WITH_OLDER_RUNC = ("679dc41d",)
 WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
-# With the basic sandbox, their units differ from those of today only in what needs no restart.
+# With the same sandbox, their units differ from those of today only in what needs no restart.
 WITHOUT_RESTART = ("4416c80f", "2195d259", "ec3db900")
 # Their new clusters reserve resources, so status does not advise that.
 WITH_RESERVED_RESOURCES = ("2195d259", "ec3db900")
@@ -192,8 +192,9 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
     allocatable = built.api.get("/api/v1/nodes/m1")["status"]["allocatable"]
     # The lab of today has other eviction thresholds, which would restart kubelet.
     of_release = yaml.safe_load((built.release.inventory / "group_vars/all/lab.yml").read_text(encoding="utf-8"))
+    sandbox = "strict" if "strict_sandbox" in (inventory / "pki/scale.json").read_text(encoding="utf-8") else "basic"
     same_settings = json.dumps(
-        {"workers_kubelet_config": of_release["workers_kubelet_config"], "cluster_unit_sandbox": "basic"}
+        {"workers_kubelet_config": of_release["workers_kubelet_config"], "cluster_unit_sandbox": sandbox}
     )
     with assert_available(built.api, addresses, through="m1", servers=["m1"]):
         assert_ok(built.run("site", f"--extra-vars={same_settings}", inventory=inventory))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib.util
+import shutil
 import signal
 import subprocess
 import sys
@@ -179,32 +180,34 @@ def test_script_deletes_no_snapshot_if_etcd_is_down(
     assert old.exists()
 
 
-@pytest.mark.parametrize(
-    ("kept_part", "message"),
-    [
-        pytest.param(slice(None, -40), "no digest", id="truncated"),
-        pytest.param(slice(600, None), "no digest|does not match", id="start is missing"),
-    ],
-)
-def test_script_detects_a_damaged_snapshot(
-    cluster: Cluster,
-    script: ModuleType,
-    tmp_path: Path,
-    monkeypatch: pytest.MonkeyPatch,
-    kept_part: slice,
-    message: str,
+@pytest.mark.parametrize("kept_part", [slice(0, -1), slice(512, None)], ids=["truncated", "start is missing"])
+def test_script_keeps_no_damaged_snapshot(
+    cluster: Cluster, script: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kept_part: slice
 ) -> None:
     (host,) = cluster.bootstrap("m1")
     monkeypatch.setattr(script, "ENDPOINT", host.client_url)
-    path = Path(script.save(str(tmp_path / "s"), keep=0, binaries=str(binaries(NEWER)), data=str(host.data)))
-    path.write_bytes(path.read_bytes()[kept_part])
-    with pytest.raises(script.SnapshotFailure, match=message):
-        script.verify(str(path))
+    run = script.run
+
+    def run_and_damage(*command: str) -> str:
+        output = run(*command)
+        if "save" in command:
+            Path(command[-1]).write_bytes(Path(command[-1]).read_bytes()[kept_part])
+        return output
+
+    monkeypatch.setattr(script, "run", run_and_damage)
+    with pytest.raises(script.SnapshotFailure, match="is damaged"):
+        script.save(str(tmp_path / "s"), keep=0, binaries=str(binaries(NEWER)), data=str(host.data))
+    assert list((tmp_path / "s").iterdir()) == []
 
 
 def test_script_reports_its_failure(tmp_path: Path) -> None:
+    installed = shutil.copy(SCRIPT, tmp_path)
+    shutil.copy(_disk_space.__file__, tmp_path)
     done = subprocess.run(
-        [sys.executable, SCRIPT, tmp_path / "s", "3", tmp_path, tmp_path], capture_output=True, text=True, check=False
+        [sys.executable, installed, tmp_path / "s", "3", tmp_path, tmp_path],
+        capture_output=True,
+        text=True,
+        check=False,
     )
     assert done.returncode == 1
-    assert done.stderr.startswith("No snapshot was saved, and none was dropped: ")
+    assert done.stderr.startswith("No snapshot was saved: ")

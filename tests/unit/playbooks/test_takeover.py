@@ -186,9 +186,12 @@ def test_run_restarts_only_the_approver_and_keeps_the_revisions_in_a_cluster_wit
     revisions = get_revisions(find_published_definitions(cluster.playbook("site").ok()))
     components = read_components(cluster)
     cluster.collection, cluster.watch = ROOT, None
-    cluster.variables["cluster_unit_sandbox"] = "basic"
+    if "strict_sandbox" not in (cluster.inventory / "pki/scale.json").read_text():
+        cluster.variables["cluster_unit_sandbox"] = "basic"
     run = cluster.playbook("site").ok()
-    assert {"artifacts", "timer"}.isdisjoint(module for _host, module, _arguments in run.calls)
+    assert "artifacts" not in {module for _host, module, _arguments in run.calls}
+    # The script that saves snapshots has changed.
+    assert {host for host, module, _arguments in run.calls if module == "timer"} <= set(cluster.groups["masters"])
     assert {host for host, module, _arguments in run.calls if module == "components"} <= set(cluster.groups["masters"])
     assert [given for _host, module, given in run.calls if module == "node" and given.get("state") == "drained"] == []
     assert read_components(cluster) == components
