@@ -1,7 +1,12 @@
 ---
 - name: Check the inventory and observe the hosts
   import_playbook: observe.yml
-  vars: {__cluster_installs: true, __cluster_manifests: true, __cluster_saves_keys: true, __cluster_playbook: {needs_all_hosts: true}}
+  vars:
+    __cluster_installs: true
+    __cluster_manifests: true
+    # The passphrase may be lost together with pki. The run then ends without a backup, and says so.
+    __cluster_saves_keys: "{{ rotate_lost | default('none') == 'none' }}"
+    __cluster_playbook: {needs_all_hosts: true}
 
 - name: Read the cluster state, if versions change
   import_playbook: cluster_state.yml
