@@ -52,7 +52,6 @@ action_groups:
     - fact_check
     - flannel_network
     - from_definition
-    - group_host
     - helm_release
     - history_info
     - host_facts
@@ -90,7 +89,6 @@ action_groups:
     - restored_dns
     - restored_nodes
     - restored_objects
-    - rollout
     - rotation
     - run_check
     - run_plan
@@ -111,18 +109,6 @@ action_groups:
     - window
     - witness
 plugin_routing:
-  callback:
-    light_forks:
-      deprecation:
-        removal_version: 2.0.0
-        warning_text: It has no effect. Remove it from callbacks_enabled in ansible.cfg.
-    still_running:
-      deprecation: {removal_version: 2.0.0, warning_text: Use the callback quorate.kubernetes.progress.}
-  vars:
-    light_start:
-      deprecation:
-        removal_version: 2.0.0
-        warning_text: It has no effect. Remove it from vars_plugins_enabled in ansible.cfg.
   modules:
     # Every module runs on a host through the class HostAction.
     adopted_host: {action_plugin: quorate.kubernetes.host_module}
@@ -147,46 +133,3 @@ plugin_routing:
     timer: {action_plugin: quorate.kubernetes.host_module}
     timer_check: {action_plugin: quorate.kubernetes.host_module}
     trust_store: {action_plugin: quorate.kubernetes.host_module}
-    # Deprecated names. docs/reference/deprecated.md lists them.
-    group_host:
-      deprecation: {removal_version: 2.0.0, warning_text: Use ansible.builtin.add_host.}
-    local_aside:
-      redirect: quorate.kubernetes.local_backup
-      deprecation: {removal_version: 2.0.0, warning_text: Use quorate.kubernetes.local_backup.}
-    rollout:
-      deprecation: {removal_version: 2.0.0, warning_text: "Run the playbook site, upgrade or reboot. Each prints the order of its restarts."}
-  action:
-    local_aside:
-      redirect: quorate.kubernetes.local_backup
-  # Ansible loads all filters of a folder together, and warns about each file with a deprecated name. So these have their own folder and file names.
-  filter:
-    batch_size:
-      redirect: quorate.kubernetes.deprecated.former_batch_size
-      deprecation: {removal_version: 2.0.0, warning_text: "Run the playbook site, upgrade or reboot. Each prints the order of its restarts."}
-    etcd_founding:
-      redirect: quorate.kubernetes.deprecated.former_etcd_founding
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_bootstrap.}
-    etcd_removal_problem:
-      redirect: quorate.kubernetes.deprecated.former_etcd_removal_problem
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_quorum.}
-    etcd_replacements:
-      redirect: quorate.kubernetes.deprecated.former_etcd_replacements
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.etcd_spares.}
-    flannel_changes:
-      redirect: quorate.kubernetes.deprecated.former_flannel_changes
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
-    host_problems:
-      redirect: quorate.kubernetes.deprecated.former_host_problems
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
-    removal_plan:
-      redirect: quorate.kubernetes.deprecated.former_removal_plan
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.removal_plan.}
-    setting_changes:
-      redirect: quorate.kubernetes.deprecated.former_setting_changes
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
-    upgrade_findings:
-      redirect: quorate.kubernetes.deprecated.former_upgrade_findings
-      deprecation: {removal_version: 2.0.0, warning_text: Use the module quorate.kubernetes.preflight.}
-    upgrade_steps:
-      redirect: quorate.kubernetes.deprecated.former_upgrade_steps
-      deprecation: {removal_version: 2.0.0, warning_text: "Run the playbook site, upgrade or reboot. Each prints the order of its restarts."}

@@ -24,9 +24,5 @@ major_changes:
   - kubeadm - ``adopt`` takes over a running cluster in place, and ``adopt_rollback`` undoes that.
 breaking_changes:
   - Clusters, inventories and scripts of development versions need the steps in docs/development-versions.md.
-deprecated_features:
-  - light_forks, light_start - the callback, its option ``send_bytecode`` and the vars plugin do nothing. Remove them from ``ansible.cfg``.
-  - rollout, group_host - these modules will be removed in version 2.0.0. Run ``site``, ``upgrade`` or ``reboot``, and use ``ansible.builtin.add_host``.
-  - variables, modules, options and filters that were renamed work under their old names until version 2.0.0. ``docs/reference/deprecated.md`` lists them.
 security_fixes:
   - Development versions wrote private keys into the journals of the hosts, and installed MetalLB 0.16.1, which lacks security fixes.

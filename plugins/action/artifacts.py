@@ -25,7 +25,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observati
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _arguments,
-    _groups,
     _host_action,
     _journal,
 )
@@ -34,7 +33,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sou
     UnresolvedArtifactsError,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _binaries
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
@@ -46,19 +44,11 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {"changed": False, "executions": 0, "plan": []}
-        problems = _options.read_refusals(self._task.args, module="artifacts")
         settings = _arguments.validate(self, ARGUMENT_SPEC)
-        if problems:
-            # A refused task fetches nothing, and still reports its other problems.
-            settings = {**settings, "state": "observed"}
         try:
             self._run(settings, task_vars, result)
         except ArtifactError as error:
-            problems.append(str(error))
-        if problems:
-            return {**result, "failed": True, "msg": "\n".join(problems)}
-        group = settings["group"] if result["plan"] else ""
-        result.update(_groups.add_to_groups(self, task_vars, [group]))
+            return {**result, "failed": True, "msg": str(error)}
         return result
 
     def _run(self, settings: dict[str, Any], task_vars: dict[str, Any], result: dict[str, Any]) -> None:

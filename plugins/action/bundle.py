@@ -31,7 +31,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
     _bundle_needs,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._bundle_needs import Need
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _warning
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -195,7 +194,6 @@ class ActionModule(_base.LocalAction):
 
     def _fill_directory(self, path: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Write the artifacts as plain files, for a mirror or C(artifacts_directory)."""
-        _warning.warn_deprecated("docs/examples/download.yml", instead="Use the playbook quorate.kubernetes.bundle")
         needs = self._collect_needs(arguments, task_vars, artifacts_source="official", artifacts_images="archives")
         files = self._fetch_artifacts(needs, digests=arguments["digests"])
         outdated = {}

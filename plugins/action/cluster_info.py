@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 
 
 class ActionModule(_api.InfoAction):
@@ -20,4 +19,4 @@ class ActionModule(_api.InfoAction):
         if self._task.args.get("symptoms"):
             # The dry run of a pod needs the right to create one, which is as good as all rights. And RBAC may be what is broken.
             self.GROUP = _api.INSTALLER_GROUP
-        return _results.add_deprecated_names("cluster_info", super().perform(task_vars))
+        return super().perform(task_vars)

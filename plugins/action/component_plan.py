@@ -19,7 +19,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _override_plan, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Overrides
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
@@ -65,8 +65,6 @@ class ActionModule(_base.LocalAction):
         "also": {"type": "dict", "default": {}},
         "components": {"type": "list", "elements": "dict", "required": True},
         "files": {"type": "list", "elements": "dict", "default": []},
-        "group": {"type": "str"},
-        "groups": {"type": "list", "elements": "str", "default": []},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -86,9 +84,6 @@ class ActionModule(_base.LocalAction):
         _refuse_overrides(steps_by_component, observation.get("overrides", {}))
         component_actions = _plan.summarize_actions(components, plans)
         host_action = str(arguments["action"] or _plan.choose_host_action(component_actions))
-        action_group = ""
-        if arguments["group"] and host_action != _plan.UNCHANGED:
-            action_group = f"{arguments['group']}_{host_action}"
         differing = _component_definitions.find_differing_files(arguments["files"], observation["files"], templates)
         # Write to the journal only in the phases preview and verify. Otherwise the task that makes a change does it.
         if self.notes.only_compares:
@@ -102,5 +97,4 @@ class ActionModule(_base.LocalAction):
             "also": {name: boolean(value) for name, value in arguments["also"].items()},
             "differing_files": list(differing),
             "plan": [str(step) for step in itertools.chain.from_iterable(plans)],
-            **_groups.add_to_groups(self, task_vars, [action_group, *arguments["groups"]]),
         }

@@ -12,15 +12,12 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Sections
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _groups,
     _host_action,
     _implied_changes,
     _journal,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _progress, _restarts
@@ -88,15 +85,6 @@ class ActionModule(_host_action.HostAction):
     """Run the module, unless the facts of the host show that there are no changes."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        deprecated = _options.ComponentsOptions.read(self._task.args)
-        if deprecated.refusals:
-            return {"failed": True, "msg": "\n".join(deprecated.refusals)}
-        result = deprecated.add_former_results(self._run(task_vars, apply=deprecated.apply))
-        if result.get("failed"):
-            return result
-        return {**result, **_groups.add_to_groups(self, task_vars, deprecated.group_names(result))}
-
-    def _run(self, task_vars: dict[str, Any], *, apply: bool) -> dict[str, Any]:
         try:
             entries, components = _component_definitions.parse(
                 self._task.args.get("components") or [], _templates.Templates(self, task_vars)
@@ -107,7 +95,7 @@ class ActionModule(_host_action.HostAction):
         observation = _observation.get_current(task_vars)
         plans = _plan.plan_all(components, observation)
         # Without facts, the module checks the state of the host itself.
-        if observation and not (apply and any(plans)):
+        if observation and not any(plans):
             steps = [str(step) for step in itertools.chain.from_iterable(plans)]
             return {
                 "changed": False,
@@ -115,9 +103,7 @@ class ActionModule(_host_action.HostAction):
                 "actions": _plan.summarize_actions(components, plans),
                 "executions": 0,
             }
-        if not apply:
-            _ansible.force_check_mode(self)
-        result = self._apply(components, plans, task_vars, apply=apply)
+        result = self._apply(components, plans, task_vars)
         return _observation.with_updated_facts(result, task_vars)
 
     def _apply(
@@ -125,8 +111,6 @@ class ActionModule(_host_action.HostAction):
         components: list[_model.Component],
         plans: list[list[_plan.ComponentStep]],
         task_vars: dict[str, Any],
-        *,
-        apply: bool,
     ) -> dict[str, Any]:
         """Run the module. Print what is restarted, and how long it took."""
         host = str(task_vars.get("inventory_hostname", ""))
@@ -141,7 +125,7 @@ class ActionModule(_host_action.HostAction):
         if result.get("changed") and returned:
             returned = _correct_observation(returned, before=before, actions=actions)
             result["observation"] = returned
-        if apply and ("reasons" in result or not result.get("failed")):
+        if "reasons" in result or not result.get("failed"):
             # What the host has done replaces what was announced.
             self.notes.changes.clear()
             repairs = _progress.parse_reasons(result.get("repairs"), components)
@@ -168,9 +152,8 @@ class ActionModule(_host_action.HostAction):
         self.notes.save()
 
     def _execute_with_advice(self, host: str, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = _options.ComponentsOptions.build_module_arguments(self._task.args)
         result: dict[str, Any] = self._execute_module(
-            "quorate.kubernetes.components", module_args=arguments, task_vars=task_vars
+            "quorate.kubernetes.components", module_args=dict(self._task.args), task_vars=task_vars
         )
         failure = result.get("failure")
         if isinstance(failure, Mapping):

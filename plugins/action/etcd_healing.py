@@ -19,7 +19,6 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan, _healing_plan, _rejoin_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _maintenance, _record, _replacement
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
@@ -37,7 +36,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "members": {"type": "list", "elements": "str", "default": []},
     "own_group": {"type": "bool", "default": True},
     "pairs": {"type": "dict", "default": {}},
-    "cooldown": {"type": "float", "default": 0, "aliases": ["pause"]},
+    "cooldown": {"type": "float", "default": 0},
     "per_day": {"type": "int", "default": 0},
     "rejoin": {"type": "dict", "default": {}},
     "remember": {"type": "bool", "default": False},
@@ -45,7 +44,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "spares": {"type": "list", "elements": "str", "default": []},
     "state": {
         "type": "str",
-        "choices": ["decided", "provided", "begun", "finished", "rejoining", "rejoined", "cancelled", "forgotten"],
+        "choices": ["decided", "provided", "begun", "finished", "rejoining", "rejoined", "cancelled"],
         "default": "decided",
     },
     "version": {"type": "str", "default": ""},
@@ -93,11 +92,6 @@ class ActionModule(_base.LocalAction):
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        deprecated = _options.HealingOptions.read(self._task.args)
-        result = super().perform(task_vars)
-        return result if result.get("failed") else deprecated.add_former_results(result)
-
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002 - the interface
         store = HealingStore(arguments["directory"], now=time.time())
         handlers = {
@@ -108,7 +102,6 @@ class ActionModule(_base.LocalAction):
             "rejoining": self._note_rejoin,
             "rejoined": self._note_rejoin,
             "cancelled": self._cancel,
-            "forgotten": self._cancel,
         }
         try:
             handler = handlers[arguments["state"]]

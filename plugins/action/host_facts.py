@@ -1,47 +1,23 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module host_facts. It compares the clocks, and the running versions with the wanted ones."""
+"""Action plugin of the module host_facts. It compares the clocks."""
 
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from typing import Any
-
-from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups, _host_action, _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values, _trusted_cas
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
-
-
-def select_groups(observation: Observation, *, versions: Mapping[str, str], kinds: Collection[str]) -> list[str]:
-    """Return the groups that a host joins because of its facts.
-
-    Args:
-        observation: the facts that the host returned.
-        versions: the versions that the inventory asks for.
-        kinds: roles of the host in the inventory. They are needed because a compromised worker could claim to be an
-            etcd member.
-    """
-    memberships = {
-        "host_lacks_command": _decide.lacks_command(observation),
-        "host_runs_firewalld": _decide.runs_firewalld(observation),
-        _groups.OTHER_VERSION: _decide.runs_other_version(observation, versions),
-        "etcd_with_quorum": "etcd" in kinds and _decide.has_quorum(observation),
-        _groups.MASTERS: "master" in kinds,
-        _groups.REBOOT_INTERRUPTED: _decide.has_reboot_record(observation),
-    }
-    return [name for name, is_member in memberships.items() if is_member]
 
 
 def _compute_clock_skew(host_clock: float, *, sent_at: float, received_at: float) -> float:
@@ -54,7 +30,7 @@ def _compute_clock_skew(host_clock: float, *, sent_at: float, received_at: float
 
 
 class ActionModule(_host_action.HostAction):
-    """Run the module. Add the clock skew and warnings to its result, and add the host to groups."""
+    """Run the module. Add the clock skew and warnings to its result."""
 
     FACTS = frozenset({_observation.FACT})
 
@@ -63,15 +39,11 @@ class ActionModule(_host_action.HostAction):
         if purpose := arguments.pop("purpose", None):
             arguments = {**self._build_options(purpose, task_vars), **arguments}
             self.checks_root = True
-        versions = arguments.pop("versions", None) or {}
-        join_groups = boolean(arguments.pop("join_groups", True))
         sent_at = time.time()
         result = self._execute_module("quorate.kubernetes.host_facts", module_args=arguments, task_vars=task_vars)
         received_at = time.time()
         report = (result.get("ansible_facts") or {}).get(_observation.FACT)
         if report:
-            host = _cluster_topology.get_hosts(task_vars).get(task_vars["inventory_hostname"])
-            kinds = host.get("kinds", []) if host else []
             clock = report.pop("clock")
             observation: Observation = report
             observation["run"] = _observation.get_run_id(task_vars)
@@ -88,10 +60,7 @@ class ActionModule(_host_action.HostAction):
                 result["kubeadm_files"] = self._execute_module(
                     "quorate.kubernetes.kubeadm_files_info", module_args=arguments["node"], task_vars=task_vars
                 )
-            if join_groups:
-                group_names = select_groups(observation, versions=versions, kinds=kinds)
-                result.update(_groups.add_to_groups(self, task_vars, group_names))
-        return _results.add_deprecated_names("host_facts", result)
+        return result
 
     def _hash_trusted_cas(self, task_vars: Mapping[str, Any]) -> dict[str, str]:
         if _trusted_cas.VARIABLE not in task_vars:

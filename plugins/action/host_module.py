@@ -8,7 +8,6 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
 
@@ -32,7 +31,7 @@ class ActionModule(_host_action.HostAction):
             elif module == "host_reset" and self._task.args.get("pods_only"):
                 self._note_ended_pods()
                 result = _observation.with_updated_facts(result, task_vars)
-        return _results.add_deprecated_names(self._task.action, result)
+        return result
 
     def _note_etcd_change(self, module: str, result: dict[str, Any]) -> None:
         details = result.get("plan") or ()

@@ -15,7 +15,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _
 from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 
 ARGUMENT_SPEC: dict[str, Any] = {"paths": {"type": "list", "elements": "path", "required": True}}
 
@@ -48,7 +47,7 @@ class ActionModule(_base.LocalAction):
         plan = [f"rename {path} to {target}" for path, target in moves.items()]
         result: dict[str, Any] = {"changed": bool(plan), "plan": plan, "backed_up": {}, "diff": _diff.format_plan(plan)}
         if self._task.check_mode:
-            return _results.add_deprecated_names(self._task.action, result)
+            return result
 
         for path, target in moves.items():
             _git.ignore_file(target)
@@ -62,4 +61,4 @@ class ActionModule(_base.LocalAction):
                 result.update(failed=True, msg=message)
                 break
             result["backed_up"][path] = target
-        return _results.add_deprecated_names(self._task.action, result)
+        return result

@@ -22,7 +22,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _journal,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _results
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
@@ -118,7 +117,7 @@ class ActionModule(_api.ApiAction):
             plan = _node_plan.build_result_without_server(arguments)
             return {**plan, "msg": f"There is no cluster yet: {error}", "waiting": [], "executions": 0}
         timeout = float(arguments.get("wait_timeout", 300))
-        result = self.poll(
+        return self.poll(
             {**arguments, "identity": identity},
             task_vars=task_vars,
             timeout=timeout,
@@ -126,7 +125,6 @@ class ActionModule(_api.ApiAction):
             tells_waited=True,
             carries=("listed_pods",),
         )
-        return _results.add_deprecated_names("node", result)
 
 
 def _note_changes(

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import (
@@ -47,7 +47,7 @@ def _collect_facts(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -
     hostvars = task_vars["hostvars"]
     observations = _observation.get_for_hosts(task_vars["ansible_play_hosts"], hostvars, run=topology["run"])
     plan = _run_plan.load_data()
-    has_other_version = plan["survey"]["other_version"] or task_vars["groups"].get(_groups.OTHER_VERSION)
+    has_other_version = plan["survey"]["other_version"]
     memory = _memory.read()
     return PreflightFacts(
         topology,

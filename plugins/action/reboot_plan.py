@@ -11,26 +11,18 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Reboot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
-
-RESTART_GROUPS = {"etcd": "etcd_restart", "master": "control_plane_restart", "node": "nodes_restart"}
-"""The group that a host of each kind joins, as if its components had to restart."""
-
-UNFINISHED_GROUP = "reboot_unfinished"
-"""Group of the hosts that have rebooted in an interrupted run, and only lack the steps after the reboot."""
 
 MAX_SHOWN_PACKAGES = 8
 
 
 class ActionModule(_base.LocalAction):
-    """Return why the host reboots, and add it to groups for later plays."""
+    """Return why the host reboots."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "all": {"type": "bool", "default": False},
-        "join_groups": {"type": "bool", "default": True},
         "packages": {"type": "list", "elements": "str", "default": []},
         "upgrade": {"type": "bool", "default": False},
     }
@@ -43,7 +35,8 @@ class ActionModule(_base.LocalAction):
                 "It is unknown whether this host has to reboot, because it was not observed. "
                 "Run host_facts with reboot: true first."
             )
-        reasons = _list_reasons(state, arguments, resumes=_resumes_interrupted_run(task_vars))
+        resumes = bool(_run_plan.load_data()["survey"]["reboot_interrupted"])
+        reasons = _list_reasons(state, arguments, resumes=resumes)
         # With new updates each night, the run would otherwise never get past the first hosts.
         if state.get("finished") and _run_plan.load_data()["cluster"]["has_window"]:
             reasons = []
@@ -53,20 +46,7 @@ class ActionModule(_base.LocalAction):
                 f"Nothing was rebooted. Leave the host out with --limit 'all:!{host}'. "
                 "Then reboot it from another machine."
             )
-        groups = []
-        if reasons:
-            kinds = _cluster_topology.get_topology(task_vars)["hosts"][host]["kinds"]
-            groups = [RESTART_GROUPS.get(kind, "") for kind in kinds]
-        elif state["rebooted"]:
-            groups = [UNFINISHED_GROUP]
-        group_result = _groups.add_to_groups(self, task_vars, groups if arguments["join_groups"] else [])
-        return {"reasons": reasons, **group_result}
-
-
-def _resumes_interrupted_run(task_vars: Mapping[str, Any]) -> bool:
-    if _run_plan.load_data()["survey"]["reboot_interrupted"]:
-        return True
-    return bool(task_vars["groups"].get(_groups.REBOOT_INTERRUPTED))
+        return {"reasons": reasons}
 
 
 def _list_reasons(state: Reboot, arguments: Mapping[str, Any], *, resumes: bool) -> list[str]:

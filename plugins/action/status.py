@@ -24,7 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils import (
     _inventory_sources,
     _local,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _contact, _groups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _contact
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
@@ -53,7 +53,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "coredns": {"type": "bool", "default": True},
     "directory": {"type": "path"},
     "drill_days": {"type": "int", "default": 30},
-    "join_groups": {"type": "bool", "default": True},
     "pki_directory": {"type": "path", "required": True},
     "renew_before_days": {"type": "int", "default": _pki_model.RENEW_BEFORE_DAYS},
     "wait": {"type": "float", "default": 0},
@@ -65,8 +64,6 @@ COLOURS = {
     HEALTHY: _ansible.get_setting("COLOR_OK"),
 }
 
-WAITING_GROUP = "status_waiting"
-"""Group that the host of this task joins if the run waits."""
 
 MIN_PAUSE_SECONDS = 5.0
 MAX_ATTEMPTS = 20
@@ -97,8 +94,7 @@ class ActionModule(_base.LocalAction):
         if should_retry:
             interval = max(MIN_PAUSE_SECONDS, arguments["wait"] / MAX_ATTEMPTS)
             self._pause(report, min(seconds_left, interval), waited=now - begun)
-            groups = [WAITING_GROUP] if arguments["join_groups"] else []
-            return {**result, **_groups.add_to_groups(self, task_vars, groups)}
+            return result
 
         for state, line in _text.format_lines(report):
             self._display.display(line, color=COLOURS.get(state))

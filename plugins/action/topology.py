@@ -27,7 +27,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _checks as _addon_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Remote
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._deprecated import _variables as _deprecated_variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _application_checks,
     _cloud_names,
@@ -370,7 +369,6 @@ class ActionModule(_base.LocalAction):
         self._check_values(state, templates)
         schema_problems, schema_warnings = self._check_schemas(state)
         state.problems += schema_problems
-        _deprecated_variables.warn(state.parsed.settings.given.values())
         _collect_warnings(state)
         self._check_manifests(state)
         state.warnings += schema_warnings

@@ -23,13 +23,12 @@ options:
   groups:
     description:
       - The reachable masters.
-      - Or all groups of the run. M(quorate.kubernetes.host_facts) adds reachable masters to the group C(masters_reachable).
     type: raw
     required: true
 """
 
 EXAMPLES = r"""
-delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups) }}"
+delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups.masters) }}"
 """
 
 RETURN = r"""
@@ -39,20 +38,16 @@ _value:
   sample: m1
 """
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _groups
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 
 
-def reachable_master(_input: Topology, groups: Mapping[str, Sequence[str]] | Sequence[str]) -> str:
+def reachable_master(_input: Topology, groups: Sequence[str]) -> str:
     masters = [str(name) for name in _input["masters"]]
-    reachable = groups
-    if isinstance(groups, Mapping):
-        reachable = groups.get(_groups.MASTERS) or ()
     for name in masters:
-        if name in reachable:
+        if name in groups:
             return name
     return masters[0]
 

@@ -133,18 +133,6 @@ options:
     type: list
     elements: str
     default: []
-  refusals:
-    description:
-      - Deprecated. Use a task with M(ansible.builtin.assert).
-      - If the list is not empty, the task changes nothing and fails with these messages.
-    type: list
-    elements: str
-    default: []
-  group:
-    description:
-      - Group that the host joins if it lacks files. The task needs C(changed_when), because Ansible counts a new group as a change.
-    type: str
-    default: ''
   state:
     description:
       - V(fetched) does only the work of the control node. Run it for all hosts first, with C(any_errors_fatal). A wrong file then stops the
@@ -250,14 +238,6 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "lock_file": {"type": "path"},
     "digests": {"type": "path"},
     "accept_unpinned": {"type": "list", "elements": "str", "default": []},
-    "refusals": {
-        "type": "list",
-        "elements": "str",
-        "default": [],
-        "removed_in_version": "2.0.0",
-        "removed_from_collection": "quorate.kubernetes",
-    },
-    "group": {"type": "str", "default": ""},
     "state": {"type": "str", "choices": ["fetched", "present", "observed"], "default": "present"},
     # Set by the action plugin.
     "files": {

@@ -134,11 +134,6 @@ blocked_pods:
   returned: with V(risks) in O(gather)
   type: list
   elements: dict
-held:
-  description: Deprecated name of RV(blocked_pods).
-  returned: with V(risks) in O(gather)
-  type: list
-  elements: dict
 addons:
   description: The Deployments and DaemonSets in the namespace C(kube-system).
   returned: with V(addons) in O(gather)

@@ -12,7 +12,6 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Compares components with the fact C(host_observation), which M(quorate.kubernetes.host_facts) returns. The host is not contacted.
-  - With O(group) or O(groups), it adds the host to groups. The task then needs C(changed_when=false), because Ansible counts a new group as a change.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
@@ -39,17 +38,6 @@ options:
       - Each has a C(path), and its C(content) or C(template). Without both, the file has to be absent.
     type: list
     elements: dict
-    default: []
-  group:
-    description:
-      - Prefix of a group that the host joins. The name of the group ends with C(action), such as C(nodes_restart).
-      - A host with no changes joins no such group.
-    type: str
-  groups:
-    description:
-      - Further groups that the host always joins. Empty names are ignored.
-    type: list
-    elements: str
     default: []
 """
 

@@ -217,40 +217,8 @@ options:
       - Whether running components may be restarted or stopped.
       - With V(false), the module fails if a component that is ready would have to be restarted. That component was started after the host was
         observed, so the run has not checked that the cluster can spare it.
-      - The alias C(disturb) is deprecated.
     type: bool
     default: true
-    aliases: [disturb]
-  apply:
-    description:
-      - Deprecated. Use M(quorate.kubernetes.component_plan).
-      - With V(false), the module only returns its plan, and reports no change.
-    type: bool
-    default: true
-  group:
-    description:
-      - Deprecated. Use M(quorate.kubernetes.component_plan).
-      - Unless C(step) is V(keep), the host joins the group of this name followed by the step, such as C(nodes_change).
-    type: str
-  groups:
-    description:
-      - Deprecated. Use M(quorate.kubernetes.component_plan).
-      - More groups that the host joins. Empty names are ignored.
-    type: list
-    elements: str
-    default: []
-  step:
-    description:
-      - Deprecated. Use M(quorate.kubernetes.component_plan).
-      - Replaces C(step) in the name of O(group).
-    type: str
-  refusals:
-    description:
-      - Deprecated. Use a task with M(ansible.builtin.assert).
-      - If the list is not empty, the task changes nothing and fails with these messages.
-    type: list
-    elements: str
-    default: []
 notes:
   - Needs systemd.
 """
@@ -325,35 +293,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
         },
     },
     "wait": {"type": "bool", "default": True},
-    "allow_restart": {
-        "type": "bool",
-        "default": True,
-        "aliases": ["disturb"],
-        "deprecated_aliases": [{"name": "disturb", "version": "2.0.0", "collection_name": "quorate.kubernetes"}],
-    },
-    # The action plugin handles these, and never sends them to the host.
-    "apply": {
-        "type": "bool",
-        "default": True,
-        "removed_in_version": "2.0.0",
-        "removed_from_collection": "quorate.kubernetes",
-    },
-    "group": {"type": "str", "removed_in_version": "2.0.0", "removed_from_collection": "quorate.kubernetes"},
-    "groups": {
-        "type": "list",
-        "elements": "str",
-        "default": [],
-        "removed_in_version": "2.0.0",
-        "removed_from_collection": "quorate.kubernetes",
-    },
-    "step": {"type": "str", "removed_in_version": "2.0.0", "removed_from_collection": "quorate.kubernetes"},
-    "refusals": {
-        "type": "list",
-        "elements": "str",
-        "default": [],
-        "removed_in_version": "2.0.0",
-        "removed_from_collection": "quorate.kubernetes",
-    },
+    "allow_restart": {"type": "bool", "default": True},
 }
 
 

@@ -73,10 +73,8 @@ options:
   cooldown:
     description:
       - Minimum time between two replacements, in seconds.
-      - The alias C(pause) is deprecated.
     type: float
     default: 0
-    aliases: [pause]
   per_day:
     description:
       - Maximum number of replacements in 24 hours. V(0) means no limit.
@@ -114,9 +112,8 @@ options:
       - V(cancelled) decides again, and removes replacements from the record whose old members are running again.
       - All states but V(decided) write files. First take the run lock with M(quorate.kubernetes.topology).
       - Before V(cancelled), query the members after you have the lock. Otherwise the record of a replacement that is still running could be lost.
-      - V(forgotten) is the deprecated name of V(cancelled).
     type: str
-    choices: [decided, provided, begun, finished, rejoining, rejoined, cancelled, forgotten]
+    choices: [decided, provided, begun, finished, rejoining, rejoined, cancelled]
     default: decided
   version:
     description:

@@ -65,10 +65,8 @@ options:
     description:
       - With O(action=restart), transfer the leadership to another member before the restart. Writes then do not have to wait for an election.
       - The new leader is the last healthy voter by name, because hosts are usually restarted in the order of their names.
-      - The alias C(hand_over) is deprecated.
     type: bool
     default: false
-    aliases: [hand_over]
   ignore_alarms:
     description:
       - Alarms to ignore. V(NOSPACE) does not affect quorum, and a restart with a larger quota may resolve it.
@@ -131,10 +129,6 @@ new_leader:
   description: The member that became the leader, or would in check mode.
   returned: when the leadership was transferred, or would be in check mode
   type: str
-handed_over_to:
-  description: Deprecated name of RV(new_leader).
-  returned: when the leadership was transferred, or would be in check mode
-  type: str
 leader:
   description: Whether the member was the leader before the task.
   returned: when the cluster responded
@@ -144,10 +138,6 @@ counts:
   returned: when the cluster responded
   type: dict
   sample: {voters: 3, healthy: 3, learners: 0, quorum: 2, voters_after: 3, healthy_after: 2, quorum_after: 2}
-sum:
-  description: Deprecated name of RV(counts).
-  returned: when the cluster responded
-  type: dict
 cluster:
   description: The cluster as M(quorate.kubernetes.etcd_info) returns it.
   returned: when the cluster responded
@@ -170,12 +160,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "assume_healthy": {"type": "list", "elements": "str", "default": []},
     "downtime": {"type": "int", "default": 0},
     "force": {"type": "bool", "default": False},
-    "transfer_leadership": {
-        "type": "bool",
-        "default": False,
-        "aliases": ["hand_over"],
-        "deprecated_aliases": [{"name": "hand_over", "version": "2.0.0", "collection_name": "quorate.kubernetes"}],
-    },
+    "transfer_leadership": {"type": "bool", "default": False},
     "ignore_alarms": {"type": "list", "elements": "str", "choices": ["NOSPACE", "CORRUPT"], "default": []},
     "name": {"type": "str", "required": True},
     "required": {"type": "bool", "default": True},

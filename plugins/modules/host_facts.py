@@ -14,10 +14,6 @@ description:
   - Collects everything that the collection needs to plan the changes of a host. Returns it as the fact C(host_observation).
   - The records below C(/var/lib/quorate) on the host say which files, units, certificates and artifacts to check. A host without records is new.
   - The digests of large files are cached together with inode, size and times of the file. So a second call is fast.
-  - The host joins groups, so that later plays run only on the hosts that need them. Masters join C(masters_reachable). A host that lacks one of
-    O(commands) joins C(host_lacks_command), and one that runs firewalld joins C(host_runs_firewalld). O(etcd_directory) and O(versions) describe
-    the other groups.
-  - The task needs C(changed_when=false), because Ansible counts a new group as a change.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
@@ -71,11 +67,6 @@ options:
     type: list
     elements: path
     default: []
-  join_groups:
-    description:
-      - Whether the host joins groups. The playbooks of the collection turn it off, because they take their hosts from the plan of the run.
-    type: bool
-    default: true
   network:
     description:
       - What to find out for the optional parts of the network.
@@ -135,7 +126,6 @@ options:
   etcd_directory:
     description:
       - etcd data directory, if the host should be an etcd member. The module then reads the health of a running member.
-      - A host whose member has quorum joins the group C(etcd_with_quorum).
     type: path
   etcd_events_directory:
     description:
@@ -171,18 +161,11 @@ options:
   reboot:
     description:
       - Whether to find out if the host has to reboot. This takes some seconds on hosts with C(dnf).
-      - A host that an interrupted run of the playbook C(reboot) has not finished joins the group C(reboot_interrupted).
     type: bool
     default: false
   runtime_versions:
     description:
       - Wanted version of each package of the container runtimes. Pods that use another one are outdated.
-    type: dict
-    default: {}
-  versions:
-    description:
-      - Wanted version of each package.
-      - If a component of such a package runs in another version, the host joins the group C(host_other_version).
     type: dict
     default: {}
 """
@@ -265,9 +248,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "reboot": {"type": "bool", "default": False},
     "runtime_versions": {"type": "dict", "default": {}},
     # For the action plugin.
-    "join_groups": {"type": "bool", "default": True},
     "purpose": {"type": "str", "choices": ["changes", "status"]},
-    "versions": {"type": "dict", "default": {}},
 }
 
 

@@ -268,11 +268,6 @@ daemonset_pods:
   returned: when O(state=drained)
   type: list
   elements: str
-stayed:
-  description: Deprecated name of RV(daemonset_pods).
-  returned: when O(state=drained)
-  type: list
-  elements: str
 downtime:
   description: Why the last ready pod of a workload was evicted, by the name of the workload.
   returned: when O(state=drained), except in check mode

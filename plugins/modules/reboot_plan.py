@@ -13,11 +13,8 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Reads the reasons for a reboot from the fact C(host_observation). Run M(quorate.kubernetes.host_facts) with
     O(quorate.kubernetes.host_facts#module:reboot) first. The host is not contacted.
-  - A host that reboots joins the groups C(etcd_restart), C(control_plane_restart) and C(nodes_restart), depending on what it runs. Register the
-    result as C(reboot_plan), so that M(quorate.kubernetes.run_plan) includes the host in the order of the run.
-  - A host that has rebooted in an interrupted run joins the group C(reboot_unfinished), unless it has to reboot again.
+  - Register the result as C(reboot_plan), so that M(quorate.kubernetes.run_plan) includes the host in the order of the run.
   - The module fails if the host would have to reboot, but is the control node of this run.
-  - The task needs C(changed_when=false), because Ansible counts a new group as a change.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
@@ -29,11 +26,6 @@ options:
       - If an interrupted run has not finished all hosts, this has no effect. So the same command continues that run, and no host reboots twice.
     type: bool
     default: false
-  join_groups:
-    description:
-      - Whether the host joins groups. The playbooks of the collection turn it off, because they take their hosts from the plan of the run.
-    type: bool
-    default: true
   packages:
     description:
       - The packages that will be upgraded. If there are any, the host reboots as with O(upgrade), and the reason names them.

@@ -58,11 +58,6 @@ options:
       - Days after which the last successful test restore, by the playbook C(drill), is too old. V(0) means never.
     type: int
     default: 30
-  join_groups:
-    description:
-      - Whether the host joins the group of O(wait). The playbooks of the collection turn it off, because they take their hosts from the plan of the run.
-    type: bool
-    default: true
   pki_directory:
     description:
       - Directory of the CAs on the control node.
@@ -75,9 +70,7 @@ options:
     default: 1825
   wait:
     description:
-      - Seconds to wait until nothing is broken. The module pauses for a part of this time, and returns C(again=true). The host of the task joins the
-        group C(status_waiting).
-      - The task needs C(changed_when=false) then, because Ansible counts a new group as a change.
+      - Seconds to wait until nothing is broken. The module pauses for a part of this time, and returns C(again=true).
     type: float
     default: 0
 """

@@ -318,18 +318,6 @@ def create_vault(passphrase: str) -> Any:
     return VaultLib([("default", VaultSecret(passphrase.encode()))])
 
 
-def add_to_groups(action: Any, host: str, *, groups: Sequence[str], variables: Mapping[str, Any]) -> dict[str, Any]:
-    """Add a host to groups, and set its variables.
-
-    Returns what the result of the task needs for it. Only for options that users ask for.
-    """
-    if hasattr(action, "add_host"):  # since 2.21, marked as experimental
-        action.add_host(host, host_vars=dict(variables), parent_group_names=[*groups])
-        return {}
-    # Without C(refresh), Ansible adds the host to the groups again after C(meta: refresh_inventory).
-    return {"add_host": {"host_name": host, "groups": [*groups], "host_vars": dict(variables)}, "refresh": True}
-
-
 class LazyMapping(Mapping[str, Any]):
     """A mapping for variables, of which Ansible reads only the keys that an expression names. ansible-core 2.18 would copy any other."""
 

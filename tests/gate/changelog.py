@@ -6,6 +6,7 @@ Users of a clone need the unreleased changes too, in a file that they can read a
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -41,7 +42,18 @@ def _render_sections(fragments: Sequence[Mapping[str, Any]], config: Mapping[str
         entries = [entry for fragment in fragments for entry in fragment.get(section, [])]
         if entries:
             yield f"### {title}"
-            yield "\n".join(f"- {' '.join(entry.split())}" for entry in entries)
+            yield "\n".join(_render_entry(entry) for entry in entries)
+
+
+def _render_entry(entry: str) -> str:
+    """One item of a list. It may end with a list-table of reStructuredText, which antsibull-changelog renders too."""
+    text, _directive, table = entry.partition(".. list-table::")
+    item = f"- {' '.join(text.split())}"
+    if not table:
+        return item
+    heading, *rows = (re.findall(r"- (.*)", f"- {row}") for row in table.split("* - ")[1:])
+    lines = [f"  | {' | '.join(cells)} |" for cells in (heading, ["---"] * len(heading), *rows)]
+    return "\n".join([item, "", *lines, ""])
 
 
 def _load(path: Path) -> dict[str, Any]:

@@ -14,7 +14,6 @@
 - docs/settings.md: the table of settings that cannot change.
 - docs/tested.md: the table of commands that no test runs.
 - CHANGELOG.md: the whole page.
-- a forward page for each old address that a released message names.
 """
 
 from __future__ import annotations
@@ -35,7 +34,6 @@ from tests.gate import (
     changelog,
     default_versions,
     fixed_settings,
-    moved,
     role_steps,
     unrun_blocks,
     variable_page,
@@ -157,13 +155,13 @@ def describe_result(check: cis.Check) -> str:
 
 
 def variable_rows(roles: Sequence[Path]) -> dict[str, str]:
-    """The table row of each variable, by name. Left out are deprecated names, and required variables, which the playbooks set."""
+    """The table row of each variable, by name. Left out are required variables, which the playbooks set."""
     result = {}
     for role in roles:
         defaults = shown_defaults(role)
         for name, option in (one for entry in specs_of(role).values() for one in (entry.get("options") or {}).items()):
             meaning = linked(markdown(option.get("description")), directory=REFERENCE)
-            if not option.get("required") and not meaning.startswith("Deprecated"):
+            if not option.get("required"):
                 default = yaml_text(defaults[name])
                 value = "*computed*" if "{{" in default else f"`{default}`".replace("|", "\\|")
                 result[name] = f"| `{name}` | {value} | {meaning} |"
@@ -278,13 +276,12 @@ def document(path: Path, name: str) -> Any:
 
 
 def with_modules(text: str, modules: Iterable[Mapping[str, Any]]) -> str:
-    """Update the tables of modules, given their documentation. Deprecated modules are left out."""
+    """Update the tables of modules, given their documentation."""
     tables: dict[str, list[str]] = {MODULES: [], INTERNAL_MODULES: []}
     for module in modules:
-        if "deprecated" not in module:
-            heading = INTERNAL_MODULES if INTERNAL in module.get("extends_documentation_fragment", ()) else MODULES
-            summary = markdown(module["short_description"]).removeprefix(f"{INTERNAL_MARK} ")
-            tables[heading].append(f"| `{module['module']}` | {summary} |")
+        heading = INTERNAL_MODULES if INTERNAL in module.get("extends_documentation_fragment", ()) else MODULES
+        summary = markdown(module["short_description"]).removeprefix(f"{INTERNAL_MARK} ")
+        tables[heading].append(f"| `{module['module']}` | {summary} |")
     for heading, lines in tables.items():
         text = with_table(text, heading, lines)
     return text
@@ -389,7 +386,6 @@ def generated() -> dict[Path, str]:
         REFERENCE / "variables.md": variable_page.page(variable_rows(roles)),
         REFERENCE / "versions.md": versions(),
         ROOT / "CHANGELOG.md": linked(changelog.render(ROOT / "changelogs"), directory=ROOT),
-        **moved.forwards(),
     }
     tables: dict[Path, Callable[[str], str]] = {
         REFERENCE / "playbooks.md": with_playbooks,

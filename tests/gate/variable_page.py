@@ -50,7 +50,7 @@ INTRODUCTION = """\
 # Variables
 
 Set variables in your inventory, as [Change settings](../settings.md) shows. Each `cluster_*` variable has one value for the whole cluster.
-A default that is *computed* depends on other settings. The pages of the [roles](roles.md) also give the types, and [old names](deprecated.md) still work.
+A default that is *computed* depends on other settings. The pages of the [roles](roles.md) also give the types.
 """
 HEADER = ["| Variable | Default | Meaning |", "| --- | --- | --- |"]
 

@@ -17,8 +17,6 @@ from pathlib import Path
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
-from tests.gate import moved
-
 ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
 MARKER = re.compile(r"<!-- *(run|output|not-run): *(\S.*?) *-->")
@@ -108,7 +106,7 @@ def blocks(page: Path) -> list[Block]:
 
 def for_users() -> list[Path]:
     """The README and the manual with its reference, without forward pages. architecture.md is for contributors."""
-    pages = {*DOCS.rglob("*.md")} - {DOCS / "architecture.md", *DOCS.glob("site/*"), *moved.forwards()}
+    pages = {*DOCS.rglob("*.md")} - {DOCS / "architecture.md", *DOCS.glob("site/*")}
     return [ROOT / "README.md", *sorted(pages)]
 
 

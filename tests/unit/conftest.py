@@ -12,7 +12,6 @@ PLUGINS = Path(__file__).parent / "plugins"
 SLOW = {
     "action",
     "callback",
-    "_deprecated",
     "_pki",
     "_witness",
     "test_ansible.py",

@@ -7,14 +7,10 @@ import pytest
 from tests import ansible_doc
 from tests.gate import pages
 
-DEPRECATED_MARK = "Deprecated."
-
 
 def find_due_mark(folder, name):
     path = pages.ROOT / "plugins" / folder / f"{name.replace('.', '/')}.py"
     documentation = pages.document(path, "DOCUMENTATION")
-    if "deprecated" in documentation:
-        return DEPRECATED_MARK
     fragments = documentation.get("extends_documentation_fragment", ())
     is_internal = any(fragment.startswith(pages.INTERNAL) for fragment in fragments)
     return pages.INTERNAL_MARK if is_internal else None
@@ -22,11 +18,11 @@ def find_due_mark(folder, name):
 
 def find_mark(summary):
     first_word = summary.split()[0]
-    return first_word if first_word in {DEPRECATED_MARK, pages.INTERNAL_MARK} else None
+    return first_word if first_word == pages.INTERNAL_MARK else None
 
 
-@pytest.mark.parametrize("folder", ["modules", "filter", "lookup", "callback", "vars", "inventory"])
-def test_list_marks_exactly_the_internal_and_deprecated_plugins(folder):
+@pytest.mark.parametrize("folder", ["modules", "filter", "lookup", "callback", "inventory"])
+def test_list_marks_exactly_the_internal_plugins(folder):
     listed = ansible_doc.list_plugins(folder.replace("modules", "module"))
     assert listed
     shown = {name: find_mark(summary) for name, summary in listed.items()}

@@ -43,6 +43,7 @@ RELEASES: Mapping[str, Mapping[str, Any]] = {
     "4416c80f": {"etcd_snapshot_randomized_delay": DELAY},
     "2195d259": {"etcd_snapshot_randomized_delay": DELAY},
     "ec3db900": {"etcd_snapshot_randomized_delay": DELAY},
+    "4b74339d": {"etcd_snapshot_randomized_delay": DELAY},
 }
 # Later releases have the lock of the cluster, its history, and the remote.
 WITHOUT_REMOTE = ("94307ed6", "679dc41d")
@@ -50,11 +51,11 @@ WITHOUT_REMOTE = ("94307ed6", "679dc41d")
 WITH_OLDER_RUNC = ("679dc41d",)
 WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
 # With the same sandbox, their units differ from those of today only in what needs no restart.
-WITHOUT_RESTART = ("4416c80f", "2195d259", "ec3db900")
+WITHOUT_RESTART = ("4416c80f", "2195d259", "ec3db900", "4b74339d")
 # Their new clusters reserve resources, so status does not advise that.
-WITH_RESERVED_RESOURCES = ("2195d259", "ec3db900")
+WITH_RESERVED_RESOURCES = ("2195d259", "ec3db900", "4b74339d")
 # Their rotations end with a backup, so their latest snapshot has the Secret `after`.
-WITH_BACKUP_AFTER_ROTATION = ("4416c80f", "2195d259", "ec3db900")
+WITH_BACKUP_AFTER_ROTATION = ("4416c80f", "2195d259", "ec3db900", "4b74339d")
 
 
 @dataclass(frozen=True)
@@ -84,8 +85,8 @@ class Built:
         return 1053 if self.commit in WITH_FORMER_DNS_PORT else 53
 
     def run(self, playbook: str, *arguments: str, inventory: Path) -> Run:
-        """Run a playbook of this checkout. The user keeps the name that the first release had for a variable."""
-        variables = json.dumps({"etcd_snapshot_spread": DELAY, "cluster_remote": self.remote or "none"})
+        """Run a playbook of this checkout."""
+        variables = json.dumps({"etcd_snapshot_randomized_delay": DELAY, "cluster_remote": self.remote or "none"})
         return run_playbook(playbook, f"--extra-vars={variables}", *arguments, inventory=inventory)
 
 
@@ -211,13 +212,12 @@ def test_site_keeps_the_cluster_and_its_data(
     built: Built, inventory: Path, etcdctl: Callable[..., str], hosts: Mapping[str, Host]
 ) -> None:
     before, versions = cluster_id(etcdctl, "m1"), versions_in_use(hosts)
-    run = assert_ok(built.run("site", inventory=inventory))
+    assert_ok(built.run("site", inventory=inventory))
     assert {"kubernetes", "etcd", "containerd", "runc", "flannel"} <= versions.keys()
     assert {package: now for package, now in versions_in_use(hosts).items() if now != versions.get(package, now)} == {}
     assert (cluster_id(etcdctl, "m1"), member_roles(etcdctl, "m1")) == (before, all_voters(MEMBERS))
     assert [built.api.get(f"{SECRETS}/{name}")["data"] for name in ("before", "after")] == [{"key": "dmFsdWU="}] * 2
     assert dns_ports(built.api) == {built.dns_port}, "the policies of its users may name this port"
-    assert "etcd_snapshot_spread is deprecated" in run.flat_output
     assert "SystemCallFilter=" in hosts["m1"].file("/etc/systemd/system/kube-proxy.service").content_string
     assert (
         run_command(hosts["e2"], "systemctl show --value --property=RandomizedDelayUSec etcd-snapshot.timer").strip()

@@ -67,7 +67,7 @@ def find_identity_problem(host: str, topology: Topology | None) -> str:
     return (
         f"Nothing was sent to {host}: it is not a master, and the client certificate of this task may change other "
         "nodes. Run the task on a master: "
-        'delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups) }}"'
+        'delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(groups.masters) }}"'
     )
 
 

@@ -39,6 +39,13 @@ CHECKED_LATER = "addons_extra"
 # They differ from the name of a role by one letter, but are no misspellings.
 NOT_MISSPELLINGS = ("clutter", "remote", "states")
 
+# The remedy for each variable that was removed. Ignoring one would lose its setting.
+FORMER_VARIABLES = {
+    "artifacts_refusals": "Use a task with ansible.builtin.assert instead",
+    "etcd_snapshot_spread": "Rename it to etcd_snapshot_randomized_delay",
+    "heal_pause": "Rename it to heal_cooldown",
+}
+
 # What people call a thing, and our words for it.
 SYNONYMS = {
     "apiserver": "api_server",
@@ -201,8 +208,10 @@ def check_misspelling(
 ) -> Optional[Problem]:
     """Return the problem with a variable that no role declares.
 
-    None unless it is likely a misspelling of one that they do.
+    None unless it is likely a misspelling of one that they do, or a former name.
     """
+    if name in FORMER_VARIABLES and not is_foreign(name, foreign):
+        return Problem(what=f"{name} was removed and would have no effect", remedy=FORMER_VARIABLES[name])
     intended = "" if is_foreign(name, foreign) else find_similar(name, known=known)
     if not intended or _has_own_prefix(name, intended) or _has_other_type(value, spec=known.get_type(intended)):
         return None

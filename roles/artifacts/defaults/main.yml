@@ -34,10 +34,6 @@ artifacts_extra: {}
 # present installs the files. fetched only downloads and verifies them on the control node. The playbooks set it.
 artifacts_state: present
 
-# Deprecated. If the list is not empty, the role installs nothing and fails with these messages.
-artifacts_refusals: []
-
 # No settings: the playbooks of the collection pass these parameters to the role.
-__artifacts_group: host_lacks_artifacts  # for the hosts that lack binaries
 __artifacts_later_kinds: []  # the binaries for these kinds of host are left out
 __artifacts_later_files: []  # and so are these binaries of Kubernetes

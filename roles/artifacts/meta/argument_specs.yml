@@ -86,15 +86,9 @@ argument_specs:
           - Additional packages, or overrides for the packages that the collection installs.
         type: dict
         default: {}
-      artifacts_refusals:
-        description:
-          - Deprecated. If the list is not empty, the role installs nothing and fails with these messages.
-        type: list
-        elements: str
-        default: []
       artifacts_state:
         description:
-          - V(fetched) downloads and verifies on the control node what the host lacks. A host that lacks files joins the group C(host_lacks_artifacts).
+          - V(fetched) downloads and verifies on the control node what the host lacks.
           - V(present) installs the files. The playbooks set this variable.
         type: str
         choices:

@@ -5,7 +5,4 @@
     module: artifacts
     arguments:
       state: "{{ artifacts_state }}"
-      group: "{{ __artifacts_group if artifacts_state == 'fetched' else '' }}"
   register: __artifacts_result
-  # Joining a group is no change.
-  changed_when: artifacts_state == 'present' and __artifacts_result is changed

@@ -3,10 +3,7 @@
 __artifacts_digests: "{{ role_path }}/files/digests.txt"
 
 # The binaries that the host should have, as the module artifacts takes them.
-__artifacts_definition: "{{ __artifacts_arguments | combine({'refusals': __artifacts_refusals} if __artifacts_refusals else {}) }}"
-# The module warns of this option, which is deprecated.
-__artifacts_refusals: "{{ artifacts_refusals | quorate.kubernetes.as_list }}"
-__artifacts_arguments:
+__artifacts_definition:
   packages: >-
     {{ artifacts_extra | quorate.kubernetes.as_mapping
     | quorate.kubernetes.artifact_packages(images=cluster_topology.further_images if artifacts_bundle else {}, without=__artifacts_later_files) }}

@@ -38,9 +38,7 @@ etcd_flannel: "{{ cluster_topology.flannel_store == 'etcd' }}"
 # When each member saves a snapshot, as OnCalendar of systemd, such as "daily" or "*-*-* 02:00". Empty for never.
 # Each member adds a fixed random delay of at most this many seconds, so that the members do not read their databases at the same time.
 etcd_snapshot_schedule: daily
-etcd_snapshot_randomized_delay: "{{ etcd_snapshot_spread }}"
-# Deprecated name of etcd_snapshot_randomized_delay.
-etcd_snapshot_spread: 3600
+etcd_snapshot_randomized_delay: 3600
 
 # Templates of the service and of the timer that save snapshots.
 etcd_snapshot_unit_template: etcd-snapshot.service.j2

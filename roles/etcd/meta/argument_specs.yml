@@ -85,12 +85,8 @@ argument_specs:
         default: daily
       etcd_snapshot_randomized_delay:
         description:
-          - Maximum random delay of O(etcd_snapshot_schedule), in seconds. By default 3600. The delay of a member never changes.
+          - Maximum random delay of O(etcd_snapshot_schedule), in seconds. The delay of a member never changes.
           - It keeps the members from reading their databases at the same time.
-        type: int
-      etcd_snapshot_spread:
-        description:
-          - Deprecated name of O(etcd_snapshot_randomized_delay).
         type: int
         default: 3600
       etcd_snapshot_unit_template:

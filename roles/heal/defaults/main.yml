@@ -5,10 +5,8 @@ heal_mode: at_once
 # Limits of the mode patient: seconds that a member has to be dead (more than a reboot takes), seconds between two replacements,
 # and replacements in 24 hours.
 heal_after: 300
-heal_cooldown: "{{ heal_pause }}"
+heal_cooldown: 1800
 heal_per_day: 3
-# Deprecated name of heal_cooldown.
-heal_pause: 1800
 
 # Whether the playbook watch_etcd installs or removes the watcher, a systemd timer on the control node, and its interval in seconds.
 heal_watcher: true

@@ -30,11 +30,7 @@ argument_specs:
         default: 300
       heal_cooldown:
         description:
-          - Seconds between two replacements by the watcher. By default 1800.
-        type: int
-      heal_pause:
-        description:
-          - Deprecated name of O(heal_cooldown).
+          - Seconds between two replacements by the watcher.
         type: int
         default: 1800
       heal_per_day:

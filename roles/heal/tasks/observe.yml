@@ -15,6 +15,5 @@
       - /etc/firewalld/zones/trusted.xml
       - /sys/fs/selinux/enforce
     etcd_events_directory: "{{ __heal_events if inventory_hostname in cluster_topology.etcd_events_urls else omit }}"
-    join_groups: false
   # Continue without unreachable spares and masters.
   ignore_unreachable: true

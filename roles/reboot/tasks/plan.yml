@@ -8,5 +8,4 @@
   quorate.kubernetes.reboot_plan:
     all: "{{ reboot_all }}"
     packages: "{{ reboot_upgrade.packages | default([]) }}"
-    join_groups: false
   register: reboot_plan

@@ -3,7 +3,6 @@
 - name: Observe the host
   quorate.kubernetes.host_facts:
     purpose: status
-    join_groups: false
   ignore_unreachable: true
   # The report lists the failure.
   ignore_errors: true
@@ -58,7 +57,6 @@
     coredns: "{{ addons_coredns | default(omit) }}"
     directory: "{{ status_directory }}"
     drill_days: "{{ status_drill_days }}"
-    join_groups: false
     pki_directory: "{{ status_pki_directory }}"
     renew_before_days: "{{ pki_renew_before_days | default(omit) }}"
     wait: "{{ status_wait }}"

@@ -50,7 +50,7 @@ PLAYBOOK = """
       vars:
         artifacts_state: fetched
 
-- hosts: host_lacks_artifacts
+- hosts: all
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -178,7 +178,6 @@ def test_fills_the_directory(servers, tmp_path, monkeypatch):
 
     code, output = download(playbook, servers, tmp_path, cluster_versions=UNPINNED)
     assert code == 0, output
-    assert "quorate.kubernetes.bundle" in output.partition("DEPRECATION WARNING")[2]
 
     # A second run adds to the directory.
     code, output = download(playbook, servers, tmp_path, cluster_versions=UNPINNED, architectures="amd64,arm64")

@@ -137,8 +137,7 @@ def test_leadership_is_transferred_before_the_leader_restarts(cluster: Cluster) 
     assert cluster.module("etcd_quorum", action="restart", name=leader.name, transfer_leadership=True)["changed"]
     assert cluster.leader() is transferee
     assert not cluster.module("etcd_quorum", action="restart", name=leader.name, transfer_leadership=True)["changed"]
-    # The deprecated name of the option.
-    assert cluster.module("etcd_quorum", action="restart", name=transferee.name, hand_over=True)["changed"]
+    assert cluster.module("etcd_quorum", action="restart", name=transferee.name, transfer_leadership=True)["changed"]
     assert cluster.leader() is not transferee
 
 

@@ -72,7 +72,6 @@ def test_modules_are_listed_by_their_fragment() -> None:
             "short_description": "Internal. Be a step",
             "extends_documentation_fragment": [pages.INTERNAL],
         },
-        {"module": "former", "short_description": "Be replaced", "deprecated": {"why": "Renamed."}},
     ]
     text = pages.with_modules(
         f"{pages.MODULES}\n| --- | --- |\n| `gone` | |\n\n{pages.INTERNAL_MODULES}\n| --- | --- |\n", modules

@@ -16,7 +16,7 @@ SUFFIXES = (".j2", ".py", ".sh", ".yml")
 
 def exists(page, heading):
     """Forward pages do not count: they are only for released versions."""
-    return page.exists() and page not in moved.forwards() and (not heading or heading in pages.anchors(page))
+    return page.exists() and (not heading or heading in pages.anchors(page))
 
 
 def broken_links(page):

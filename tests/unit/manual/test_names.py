@@ -16,7 +16,7 @@ def unknown(page):
     )
 
 
-@pytest.mark.parametrize("page", [page for page in pages.for_users() if page.name != "deprecated.md"], ids=pages.label)
+@pytest.mark.parametrize("page", pages.for_users(), ids=pages.label)
 def test_names_exist(page):
     assert unknown(page) == set()
 

@@ -18,12 +18,9 @@ REGISTERED = set(re.findall(rf"(?:register|loop_var): ({NAME})", TEXT))
 SET = set(re.findall(rf"({NAME})'?:\s", TEXT)) | REGISTERED
 READ = set(re.findall(rf"(?<!register: )(?<!loop_var: )({NAME})(?!:\s)", TEXT)) | (SET & set(re.findall(NAME, PLUGINS)))
 
-OF_USERS = {"__upgrade_answers"}
-"""Deprecated entry points take them from playbooks of users."""
-
 
 def test_each_variable_that_is_read_is_set():
-    assert set() == READ - SET - OF_USERS
+    assert set() == READ - SET
 
 
 def test_each_variable_that_is_set_is_read():

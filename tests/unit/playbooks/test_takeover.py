@@ -27,7 +27,7 @@ from tests.company_root import make_ca
 pytestmark = pytest.mark.long
 
 # The minor version of Kubernetes that each release builds.
-RELEASES = {"04619ce2": "1.36", "4416c80f": "1.37", "2195d259": "1.37", "ec3db900": "1.37"}
+RELEASES = {"04619ce2": "1.36", "4416c80f": "1.37", "2195d259": "1.37", "ec3db900": "1.37", "4b74339d": "1.37"}
 
 
 def read_default_versions(release, minor):
@@ -163,7 +163,12 @@ TRUSTING_POOL = {**POOL, "settings": {"node_trusted_cas": make_ca("Example Proxy
 
 
 @pytest.mark.parametrize(
-    ("release", "pools"), [("2195d259", {"web": POOL}), ("ec3db900", {"web": POOL, "private": TRUSTING_POOL})]
+    ("release", "pools"),
+    [
+        ("2195d259", {"web": POOL}),
+        ("ec3db900", {"web": POOL, "private": TRUSTING_POOL}),
+        ("4b74339d", {"web": POOL, "private": TRUSTING_POOL}),
+    ],
 )
 def test_run_restarts_only_the_approver_and_keeps_the_revisions_in_a_cluster_with_all_options(tmp_path, release, pools):
     cluster = Cluster(tmp_path)

@@ -78,7 +78,6 @@ class Source:
             "lock_file": str(self.lock),
             "links": "",
             "state": "fetched",
-            "group": "missing_artifacts",
         }
         plugin = artifacts.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
         observed = {"run": "7", "platform": {"architecture": "amd64"}, "artifacts": {}, "space": {"/opt": free}}
@@ -102,7 +101,7 @@ def source(tmp_path: Path) -> Source:
 def test_missing_artifacts_are_fetched_and_pinned(source: Source) -> None:
     result = source.run("tool")
     assert not result.get("failed"), result
-    assert result["joined"] == ["missing_artifacts"]
+    assert result["plan"]
     assert "tool/1/amd64/tool" in source.lock.read_text(encoding="utf-8")
     assert list((source.cache / "packed").iterdir())
 
@@ -129,12 +128,11 @@ def test_all_errors_of_a_host_are_reported_together(
     lines = result["msg"].splitlines()
     assert [line[: len(start)] for line, start in zip(lines, expected)] == expected
     assert len(lines) == len(expected)
-    assert "joined" not in result
     assert not (source.cache / "packed").exists()
 
 
 def test_check_mode_fetches_and_pins_nothing(source: Source) -> None:
     result = source.run("tool", check_mode=True)
-    assert result["joined"] == ["missing_artifacts"]
+    assert result["plan"]
     assert not source.lock.exists()
     assert not (source.cache / "packed").exists()

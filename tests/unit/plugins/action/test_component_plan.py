@@ -53,24 +53,8 @@ def test_failures(observed: dict[str, Any] | None, arguments: dict[str, Any], wo
     assert words in result["msg"]
 
 
-@pytest.mark.parametrize(
-    ("active", "arguments", "groups"),
-    [
-        pytest.param("failed", {}, ["nodes_start"], id="component to start"),
-        pytest.param(
-            "failed",
-            {"groups": ["", "etcd_flannel"]},
-            ["nodes_start", "etcd_flannel"],
-            id="component to start, and another group",
-        ),
-        pytest.param("active", {"groups": ["etcd_flannel"]}, ["etcd_flannel"], id="up to date, and another group"),
-        pytest.param("active", {"groups": [""]}, [], id="up to date"),
-        pytest.param("failed", {"action": "join"}, ["nodes_join"], id="action given by the playbook"),
-    ],
-)
-def test_groups(active: str, arguments: dict[str, Any], groups: list[str]) -> None:
-    result = run(observation(active=active), group="nodes", **arguments)
-    assert result.get("joined", []) == groups
+def test_playbook_can_give_the_action() -> None:
+    assert run(observation(active="failed"), action="join")["action"] == "join"
 
 
 @pytest.mark.parametrize(

@@ -155,7 +155,9 @@ def run(
         "cluster_topology": {**TOPOLOGY, **(topology or {})},
         "hostvars": hosts,
     }
-    return dict(action.run(None, {**variables, "groups": {"host_other_version": ["w1"]} if other_version else {}}))
+    if other_version:
+        _run_plan.save(_model.Plan(survey=_model.Survey(other_version=["w1"])))
+    return dict(action.run(None, variables))
 
 
 @pytest.mark.parametrize(

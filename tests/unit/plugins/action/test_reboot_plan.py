@@ -1,4 +1,4 @@
-"""The action plugin reboot_plan: why a host reboots, and the groups that it joins."""
+"""The action plugin reboot_plan: why a host reboots."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import reboot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
 
 KERNEL = "kernel 99.1 was installed after the last boot"
 STATE: Mapping[str, Any] = {"reasons": [], "planned": False, "rebooted": False, "boot": "1"}
@@ -17,17 +18,13 @@ STATE: Mapping[str, Any] = {"reasons": [], "planned": False, "rebooted": False, 
 
 def plan(
     state: Mapping[str, Any] | None,
-    *,
-    groups: Mapping[str, list[str]] | None = None,
-    kinds: tuple[str, ...] = (),
     **arguments: Any,
 ) -> dict[str, Any]:
     task = mock.MagicMock(check_mode=False, async_val=0, diff=False, args=arguments)
     plugin = reboot_plan.ActionModule(task, mock.MagicMock(), mock.MagicMock(), None, None, None)
     variables = {
         "inventory_hostname": "m1",
-        "groups": groups or {},
-        "cluster_topology": {"run": "7", "hosts": {"m1": {"kinds": list(kinds)}}},
+        "cluster_topology": {"run": "7", "hosts": {"m1": {"kinds": []}}},
         "ansible_facts": {"host_observation": {"run": "7", "reboot": state}},
     }
     return plugin.run(None, variables)
@@ -54,34 +51,9 @@ def test_reasons(state: dict[str, Any], arguments: dict[str, Any], reasons: list
 
 def test_run_with_all_hosts_continues_after_an_interruption() -> None:
     """Only the hosts that are left reboot, and those that need it for another reason."""
-    left = {"reboot_interrupted": ["w1"]}
-    assert plan(STATE, groups=left, all=True)["reasons"] == []
-    assert plan({**STATE, "planned": True}, groups=left, all=True)["reasons"] == [
-        "an interrupted run has not finished its reboot"
-    ]
-
-
-@pytest.mark.parametrize(
-    ("kinds", "groups"),
-    [
-        pytest.param(
-            ("etcd", "master", "node"),
-            ["etcd_restart", "control_plane_restart", "nodes_restart"],
-            id="master with etcd",
-        ),
-        pytest.param(("worker", "node", "node_metrics"), ["nodes_restart"], id="worker"),
-        pytest.param(("etcd",), ["etcd_restart"], id="etcd only"),
-    ],
-)
-def test_groups(kinds: tuple[str, ...], groups: list[str]) -> None:
-    assert plan({**STATE, "reasons": [KERNEL]}, kinds=kinds)["joined"] == groups
-    assert "joined" not in plan(STATE, kinds=kinds)
-
-
-def test_host_that_has_rebooted_in_an_interrupted_run() -> None:
-    rebooted = {**STATE, "rebooted": True}
-    assert plan(rebooted, kinds=("node",))["joined"] == ["reboot_unfinished"]
-    assert plan({**rebooted, "reasons": [KERNEL]}, kinds=("node",))["joined"] == ["nodes_restart"]
+    _run_plan.save(_model.Plan(survey=_model.Survey(reboot_interrupted=["w1"])))
+    assert plan(STATE, all=True)["reasons"] == []
+    assert plan({**STATE, "planned": True}, all=True)["reasons"] == ["an interrupted run has not finished its reboot"]
 
 
 def test_control_node_does_not_reboot_itself() -> None:

@@ -110,7 +110,7 @@ def test_waiting_ends_in_time(run: Run, monkeypatch: pytest.MonkeyPatch) -> None
     pauses: list[float] = []
     monkeypatch.setattr(time, "sleep", pauses.append)
     first = run(wait=300, directory=str(run.folder / "status"))
-    assert (first["again"], first["joined"], pauses) == (True, ["status_waiting"], [15.0])
+    assert (first["again"], pauses) == (True, [15.0])
     assert run.printed == ["Waiting for 0 s: etcd: m1 is unreachable"]
     assert not (run.folder / "status").exists()
     last = run(wait=300, begun=first["begun"] - 300)

@@ -58,7 +58,7 @@ def test_each_file_has_one_filter_with_its_name(name: str) -> None:
         pytest.param(
             "reachable_master",
             {"masters": ["m1", "m2"]},
-            [{"masters_reachable": ["w1", "m2"]}],
+            [["w1", "m2"]],
             {},
             "m2",
             id="reachable_master",

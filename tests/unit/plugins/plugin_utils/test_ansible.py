@@ -61,10 +61,8 @@ class ActionModule(ActionBase):
             "play": sorted(_ansible.get_play_variable_names(self)),
             "parsed": _ansible.get_parsed_sources(task_vars["hostvars"]),
         }
-        host = task_vars["inventory_hostname"]
-        seen["joined"] = [list(task_vars["groups"].get("joined", [])), task_vars.get("given")]
         facts = {"x": 1, "ansible_x": 2, "extra": 3}
-        return {"seen": json.dumps(seen), "ansible_facts": facts, **_ansible.add_to_groups(self, host, groups=["joined"], variables={"given": 1})}
+        return {"seen": json.dumps(seen), "ansible_facts": facts}
 """
 CALLBACK = """
 from ansible.plugins.callback import CallbackBase
@@ -265,10 +263,6 @@ def test_playbook_and_batches(seen: Any) -> None:
     assert seen["plays"] == [[play, ["a"], ["a", "b"]], [play, ["b"], ["a", "b"]]]
 
 
-def test_host_joins_a_group(seen: Any) -> None:
-    assert [one["joined"] for one in seen["results"]] == [[[], None], [["a"], 1], [["a"], None], [["a", "b"], 1]]
-
-
 @pytest.fixture(scope="module")
 def contact(tmp_path_factory: pytest.TempPathFactory) -> Any:
     """What an action has seen of a host, through Ansible's plugin for SSH and a script in place of ssh."""
@@ -422,19 +416,3 @@ def test_no_other_plugin_uses_private_parts_of_ansible() -> None:
         if path.name != "_ansible.py" and not {"module_utils", "modules"}.intersection(path.relative_to(ROOT).parts)
     }
     assert find_private_uses(sources) == []
-
-
-def test_deprecated_plugins_load_and_say_so(tmp_path: Path) -> None:
-    (tmp_path / "book.yml").write_text("[{hosts: all, gather_facts: false, tasks: [debug: {}]}]", encoding="utf-8")
-    run = run_playbook(
-        tmp_path,
-        "--inventory=a,",
-        ANSIBLE_CALLBACKS_ENABLED="quorate.kubernetes.light_forks",
-        ANSIBLE_VARS_ENABLED="host_group_vars,quorate.kubernetes.light_start",
-        QUORATE_SEND_BYTECODE="true",
-    )
-    warnings = " ".join(run.stderr.split())
-    assert "light_forks has been deprecated" in warnings
-    assert "light_start has been deprecated" in warnings
-    assert "Modules are always sent as source code" in warnings
-    assert "[WARNING]: Skipping" not in warnings

@@ -25,10 +25,8 @@ RETENTION_COUNTS = ("etcd_snapshot_destination_keep", "etcd_snapshot_keep", "pki
 FROM_ZERO = (
     "etcd_defragment_minimum",
     "etcd_snapshot_randomized_delay",
-    "etcd_snapshot_spread",
     "heal_after",
     "heal_cooldown",
-    "heal_pause",
     "heal_per_day",
     "log_shipper_queue_size",
     "node_free_space",

@@ -345,3 +345,17 @@ def test_value_for_the_roles(name: str, value: Any, meant: Any) -> None:
 )
 def test_suggestion_follows_the_words(name: str, meant: str) -> None:
     assert _variables.suggest(name, known=_expressions.load_declared_variables()) == meant
+
+
+@pytest.mark.parametrize(
+    ("name", "instead"),
+    [
+        ("artifacts_refusals", "ansible.builtin.assert"),
+        ("etcd_snapshot_spread", "etcd_snapshot_randomized_delay"),
+        ("heal_pause", "heal_cooldown"),
+    ],
+)
+def test_former_variable_is_refused(name, instead):
+    [problem] = _variables.check({"m1": {name: 60}}, known=KNOWN).problems
+    assert name in problem.what
+    assert instead in problem.remedy

@@ -1,4 +1,4 @@
-"""The action plugin host_facts: the groups that a host joins after its observation."""
+"""What the survey of a run concludes from the observation of a host."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action import host_facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide
 
 VERSIONS = {"kubernetes": "1.37.1", "etcd": "3.7.3", "containerd": "2.4.2", "runc": "1.1.5"}
 
@@ -23,7 +23,7 @@ def observation(
 
 
 @pytest.mark.parametrize(
-    ("observed", "versions", "groups"),
+    ("observed", "versions", "expected"),
     [
         pytest.param({}, VERSIONS, [], id="not observed"),
         pytest.param(observation(), VERSIONS, [], id="up to date"),
@@ -59,18 +59,12 @@ def observation(
         pytest.param({**observation(), "reboot": {"planned": False}}, VERSIONS, [], id="not left to reboot"),
     ],
 )
-def test_groups(observed: dict[str, Any], versions: dict[str, str], groups: list[str]) -> None:
-    assert host_facts.select_groups(observed, versions=versions, kinds=("etcd", "node")) == groups
-
-
-def test_observed_masters_join_masters_reachable() -> None:
-    assert host_facts.select_groups(observation(), versions=VERSIONS, kinds=("master", "node")) == ["masters_reachable"]
-
-
-def test_only_etcd_hosts_join_etcd_with_quorum() -> None:
-    assert (
-        host_facts.select_groups(
-            {**observation(), "etcd": {"quorum": True}}, versions=VERSIONS, kinds=("worker", "node")
-        )
-        == []
-    )
+def test_conclusions(observed: dict[str, Any], versions: dict[str, str], expected: list[str]) -> None:
+    conclusions = {
+        "host_lacks_command": _decide.lacks_command(observed),
+        "host_runs_firewalld": _decide.runs_firewalld(observed),
+        "host_other_version": _decide.runs_other_version(observed, versions),
+        "etcd_with_quorum": _decide.has_quorum(observed),
+        "reboot_interrupted": _decide.has_reboot_record(observed),
+    }
+    assert [name for name, holds in conclusions.items() if holds] == expected

@@ -1,4 +1,4 @@
-"""The action plugin rollout, which orders the restarts from the registered plans of all hosts."""
+"""The order of the restarts, from the registered plans of all hosts."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action import rollout
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _steps
 
 TOPOLOGY: dict[str, Any] = {"run": "7", "masters": ["m1"], "etcd": ["m1", "e1"]}
 NODE = {"actions": {"kubelet": "restart"}}
@@ -30,7 +30,14 @@ def steps(
 ) -> list[_rollout_plan.RolloutStep]:
     nodes = [name for name in hosts if name != "e1"]
     kinds = {name: {"kinds": ["node", runtime] if name in nodes else ["etcd"]} for name in hosts}
-    return rollout.plan_steps({**TOPOLOGY, "nodes": nodes, "hosts": kinds}, hosts, returning=(), drain=drain)
+    topology = {**TOPOLOGY, "nodes": nodes, "hosts": kinds}
+    registered = (*(step.registers for step in _steps.list_planning_steps()), _host_plans.REBOOT)
+    plans = {}
+    for name, observation in _observation.get_for_cluster(topology, hosts).items():
+        results = {variable: hosts[name].get(variable, {}) for variable in registered}
+        plans[name] = _host_plans.build_plan(results, observation, kinds=kinds[name]["kinds"])
+    plans = _host_plans.with_drains(topology, hosts, plans, drain=drain)
+    return _host_plans.order_steps(topology, hosts, plans, returning=())
 
 
 @pytest.mark.parametrize("variable", ["upgrade_cluster", "masters_cluster"])
