@@ -45,18 +45,25 @@ def read_property(unit: str, name: str) -> str:
     return control_node.run_command(f"systemctl show --value --property={name} {unit}.service").strip()
 
 
-def test_checklist_for_production_ends_with_a_healthy_cluster_and_three_timers() -> None:
+def test_checklist_for_production_ends_with_a_healthy_cluster_and_two_timers() -> None:
     control_node.run_command(f"echo '{PASSPHRASE}' > {control_node.INVENTORY}/group_vars/all/keys.yml")
     assert "The drill has passed." in control_node.type_blocks(blocks("production-backup"))
     control_node.type_blocks(blocks("production-timers"))
     output = control_node.type_blocks(blocks("production-check"))
     assert "\nHEALTHY  " in output
     timers = {line.split()[-2] for line in output.splitlines() if line.endswith(".service")}
-    assert timers == {"quorate-backup.timer", "quorate-drill.timer", "quorate-renew.timer"}
+    assert timers == {"quorate-backup.timer", "quorate-drill.timer"}
 
 
 def test_pages_of_the_timers_install_the_same_ones() -> None:
-    output = control_node.type_blocks(blocks("schedule-backup") + blocks("schedule-drill") + blocks("schedule-renewal"))
+    output = control_node.type_blocks(blocks("schedule-backup") + blocks("schedule-drill"))
+    assert set(re.findall(r"changed=(\d+)", output)) == {"0"}
+
+
+def test_timer_for_renewals_is_installed_once() -> None:
+    control_node.type_blocks(blocks("schedule-renewal"))
+    assert control_node.run_command("systemctl is-active quorate-renew.timer").strip() == "active"
+    output = control_node.type_blocks(blocks("schedule-renewal"))
     assert set(re.findall(r"changed=(\d+)", output)) == {"0"}
 
 
