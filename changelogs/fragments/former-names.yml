@@ -1,5 +1,6 @@
 ---
 breaking_changes:
+  - The control node needs PyNaCl, as ``requirements.txt`` says. If a run reports that it is missing, install that file for the Python that runs Ansible.
   - |
     The deprecated names are removed. A run refuses an inventory that sets one of the three variables. Replace each name as follows.
 

@@ -28,7 +28,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
     _progress,
     _restore_plan,
     _restore_report,
-    _secretbox,
     _snapshot,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Pool, Topology
@@ -127,8 +126,6 @@ class SnapshotFitter:
             search = self.backups.find_keys(required_keys, snapshot=path)
             # Damaged samples must not make the other values of their key unreadable.
             keys = {**search.unproved, **search.keys}
-        if keys and not _secretbox.HAS_PYNACL:
-            self.display.warning(_secretbox.MISSING_PYNACL)
 
         plan = _restore_plan.RestorePlan(self._current, keys, preview=copy is None)
         path_to_restore = self._transform_values(path, plan, copy=copy)

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _mo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _key_encryption, _plan, _vault
 
 try:
+    import nacl  # noqa: F401 - only a restore uses it, which is too late to miss it
     from cryptography import x509
     from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
     from cryptography.hazmat.primitives import hashes, serialization
@@ -43,8 +44,8 @@ if TYPE_CHECKING:
     PublicKey = Union[ec.EllipticCurvePublicKey, rsa.RSAPublicKey, ed25519.Ed25519PublicKey]
 
 MISSING_LIBRARY = (
-    "The control node needs version 42 or later of the Python library cryptography, for the Python that runs Ansible. "
-    "Install the collection's requirements.txt there."
+    "The control node needs version 42 or later of the Python library cryptography, and PyNaCl, "
+    "for the Python that runs Ansible. Install the collection's requirements.txt there."
 )
 
 # The clock of a host may be slow, but the certificate must be valid there immediately.

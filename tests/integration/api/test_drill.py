@@ -173,9 +173,7 @@ def test_with_a_remote_only_its_files_count(backup: Backup, tmp_path: Path) -> N
     assert not (backup.folder / "snapshots").exists()
 
 
-@pytest.mark.parametrize("has_pynacl", [True, False])
-def test_cipher_is_that_of_the_api_server(saved: Backup, monkeypatch: pytest.MonkeyPatch, has_pynacl: bool) -> None:
-    monkeypatch.setattr(_secretbox, "HAS_PYNACL", has_pynacl)
+def test_cipher_is_that_of_the_api_server(saved: Backup) -> None:
     key = _encryption.EncryptionKey.from_entry(saved.key)
     data = {}
     for value in _snapshot.read_values(saved.folder / f"snapshots/{NAME}.db"):

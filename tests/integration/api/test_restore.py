@@ -214,7 +214,7 @@ def test_snapshot_comes_back_with_the_current_keys_and_without_former_trust(tmp_
 
 
 @pytest.mark.long
-def test_advice_for_a_damaged_secret_works_also_without_pynacl(tmp_path, monkeypatch):
+def test_advice_for_a_damaged_secret_works(tmp_path):
     snapshot, before, after = tmp_path / "20260101T000000Z.db", tmp_path / "before", tmp_path / "after"
     path = "/registry/secrets/kube-system/broken"
     authority, old = make_pki(before)
@@ -233,11 +233,8 @@ def test_advice_for_a_damaged_secret_works_also_without_pynacl(tmp_path, monkeyp
     archive = _archive.create_archive(_archive.read_directory(old.directory), "passphrase")
     snapshot.with_suffix(".pki.vault").write_bytes(archive)
 
-    (tmp_path / "nacl.py").write_text("raise ImportError")
-    monkeypatch.setenv("PYTHONPATH", str(tmp_path), prepend=os.pathsep)
     authority, new = make_pki(after)
     prepared = prepare(after, snapshot, skip_damaged=True)
-    assert "PyNaCl" in (after / "play.log").read_text()
     etcd("etcdutl", "snapshot", "restore", prepared, f"--data-dir={after}/etcd")
     with start(after, authority, new) as cluster:
         [restored] = cluster.api.get(f"{SYSTEM}/secrets")["items"]

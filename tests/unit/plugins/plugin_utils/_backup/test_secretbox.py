@@ -22,12 +22,6 @@ LIBSODIUM = {
 }
 
 
-@pytest.fixture(autouse=True, params=["PyNaCl", "fallback"])
-def _implementation(request, monkeypatch):
-    assert _secretbox.HAS_PYNACL
-    monkeypatch.setattr(_secretbox, "HAS_PYNACL", request.param == "PyNaCl")
-
-
 @pytest.mark.parametrize("length", LIBSODIUM)
 def test_box_is_that_of_libsodium_and_opens(length):
     message = bytes(index % 251 for index in range(length))
