@@ -45,5 +45,7 @@ breaking_changes:
          - ``ansible.builtin.group_by``
        * - ``reachable_master(groups)``
          - the same filter with a list of the reachable masters
+       * - ``docs/examples/download.yml``
+         - the playbook ``bundle``
        * - the pages in ``docs/howto``
          - the index of the manual

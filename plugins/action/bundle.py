@@ -7,9 +7,7 @@ from __future__ import annotations
 
 import importlib.metadata
 import os
-import shutil
 from collections.abc import Mapping, Sequence
-from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
@@ -35,9 +33,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_options.ARGUMENT_SPEC,
-    "digests": {"type": "path"},
     "path": {"type": "path", "required": True},
-    "state": {"type": "str", "choices": ["prepared", "archive", "directory"], "default": "archive"},
+    "state": {"type": "str", "choices": ["prepared", "archive"], "default": "archive"},
 }
 UNKNOWN_FILE = BundleFile(b"", "")
 """In check mode, a file whose digest only its download would show."""
@@ -53,8 +50,6 @@ class ActionModule(_base.LocalAction):
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         path = os.path.abspath(arguments["path"])
         try:
-            if arguments["state"] == "directory":
-                return self._fill_directory(path, arguments, task_vars)
             return self._write_archive(path, arguments, task_vars)
         except OSError as error:
             raise _base.Refused(
@@ -64,14 +59,13 @@ class ActionModule(_base.LocalAction):
     def _report_progress(self, text: str) -> None:
         self._display.display(f"bundle: {text}")
 
-    def _collect_needs(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], **replaced: Any) -> list[Need]:
-        """Find the binaries and images that the inventory needs. C(replaced) overrides variables of the inventory."""
+    def _collect_needs(self, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> list[Need]:
+        """Find the binaries and images that the inventory needs."""
         needs = _bundle_needs.collect_needs(
             self._templar,
             task_vars,
             architectures=arguments["architectures"],
             versions=arguments["versions"],
-            replaced=replaced,
         )
         if any(need.archives or need.images for need in needs):
             _skopeo.require_installed(for_registry=any(need.images for need in needs))
@@ -151,13 +145,12 @@ class ActionModule(_base.LocalAction):
         old_digests = old_manifest["files"] if old_manifest else {}
         return _describe_changes(path, old_digests, new_manifest["files"])
 
-    def _fetch_artifacts(self, needs: Sequence[Need], *, digests: str | None = None) -> dict[str, BundleFile]:
+    def _fetch_artifacts(self, needs: Sequence[Need]) -> dict[str, BundleFile]:
         """Fetch, verify and pin the binaries and the image archives. One error lists all that are wrong."""
         files: dict[str, BundleFile] = {}
         problems: list[str] = []
         for need in needs:
-            settings = {**need.settings, "digests": digests or need.settings["digests"]}
-            resolver = _binaries.build_resolver(self, settings, host="bundle", check=self._task.check_mode)
+            resolver = _binaries.build_resolver(self, need.settings, host="bundle", check=self._task.check_mode)
             try:
                 pinned = resolver.resolve(need.files, everything=need.everything, observed={})
             except ArtifactError as error:
@@ -192,21 +185,6 @@ class ActionModule(_base.LocalAction):
             files[artifact.key] = BundleFile(pinned.source, pinned.digest)
         return files
 
-    def _fill_directory(self, path: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Write the artifacts as plain files, for a mirror or C(artifacts_directory)."""
-        needs = self._collect_needs(arguments, task_vars, artifacts_source="official", artifacts_images="archives")
-        files = self._fetch_artifacts(needs, digests=arguments["digests"])
-        outdated = {}
-        for key, file in files.items():
-            target = Path(path, key)
-            if not target.is_file() or BundleFile.from_path(target).digest != file.digest:
-                outdated[target] = file
-        if not self._task.check_mode:
-            for target, file in outdated.items():
-                _copy_world_readable(file, target)
-        plan = [f"write {target}" for target in outdated]
-        return _build_result(plan, report=[f"{path} has {len(files)} files for this inventory."])
-
 
 def _list_registry_images(needs: Sequence[Need]) -> dict[str, str]:
     """Return the reference of each image for the user's registry, by its directory in the bundle."""
@@ -215,17 +193,6 @@ def _list_registry_images(needs: Sequence[Need]) -> dict[str, str]:
         for image in need.images:
             references[image.directory] = image.pulled
     return references
-
-
-def _copy_world_readable(file: BundleFile, target: Path) -> None:
-    """Copy a file so that other users, such as a web server, can read it whatever the umask is."""
-    missing_directories = [directory for directory in target.parents if not directory.exists()]
-    for directory in reversed(missing_directories):
-        directory.mkdir()
-        directory.chmod(0o755)
-    with _cache.open_atomically(str(target)) as copy, file.open() as content:
-        shutil.copyfileobj(content, copy)
-        os.fchmod(copy.fileno(), 0o755 if file.is_executable else 0o644)
 
 
 def _predict_result(path: str, files: Mapping[str, BundleFile], metadata: _standalone.BundleMetadata) -> dict[str, Any]:

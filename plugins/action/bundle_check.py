@@ -78,7 +78,6 @@ class ActionModule(_base.LocalAction):
             task_vars,
             architectures=arguments["architectures"],
             versions=arguments["versions"],
-            replaced={},
         )
         yield from _find_control_node_problems(manifest, arguments, needs_rclone=_bundle_needs.needs_rclone(task_vars))
         yield from _find_artifact_problems(manifest["files"], needs)

@@ -25,20 +25,16 @@ attributes:
   diff_mode: {support: full}
   idempotent: {support: full}
 options:
-  digests:
-    description: For O(state=directory), the list of official files. By default that of the collection.
-    type: path
   path:
-    description: The archive, or the directory.
+    description: The archive.
     type: path
     required: true
   state:
     description:
       - V(prepared) only checks the options and the tools, and creates C(staging).
       - V(archive) writes the archive, with all files of C(staging).
-      - V(directory) stores only the official binaries and the image archives, in the layout of C(artifacts_directory).
     type: str
-    choices: [prepared, archive, directory]
+    choices: [prepared, archive]
     default: archive
 """
 

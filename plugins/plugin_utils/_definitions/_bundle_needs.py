@@ -115,14 +115,13 @@ def collect_needs(
     *,
     architectures: Sequence[str],
     versions: Sequence[str],
-    replaced: Mapping[str, Any],
 ) -> list[Need]:
-    """Return what all hosts and pools need. C(replaced) are variables that have other values than in the inventory."""
+    """Return what all hosts and pools need."""
     topology = _cluster_topology.copy_topology(task_vars)
     needs = []
     seen = set()
     for machine_variables, kinds, machine_architectures in _list_machines(templar, task_vars, topology, architectures):
-        variables = {**machine_variables, "cluster_topology": topology, **replaced}
+        variables = {**machine_variables, "cluster_topology": topology}
         settings = _artifact_settings.evaluate_variables(templar, variables)
         key = repr((settings, kinds, machine_architectures))
         if key in seen:

@@ -35,7 +35,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions im
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         if self._task.args:
-            needs = _bundle_needs.collect_needs(self._templar, task_vars, architectures=["amd64", "arm64"], versions=[], replaced={})
+            needs = _bundle_needs.collect_needs(self._templar, task_vars, architectures=["amd64", "arm64"], versions=[])
             return {"msg": sorted({name for need in needs for name in need.names()})}
         return {"msg": _crd_files.fetch(self, task_vars, "gateway_api").read_text()}
 """

@@ -13,7 +13,7 @@ from importlib import metadata
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _skopeo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _control, _standalone
@@ -22,11 +22,11 @@ from tests.cluster.upstream import IMAGES, sha256
 from tests.integration.charts.conftest import ControlNode
 from tests.manual import pages
 
-from . import test_download_example
-from .test_download_example import FILES, HOSTS, UNPINNED, VERSIONS, publish
+from . import stand_ins
+from .stand_ins import FILES, HOSTS, UNPINNED, VERSIONS, publish
 
 # A fixture.
-servers = test_download_example.servers
+servers = stand_ins.servers
 
 pytestmark = [pytest.mark.long, pytest.mark.skipif(not shutil.which("skopeo"), reason="needs skopeo")]
 
@@ -274,3 +274,36 @@ def test_charts_and_helm_cross_the_air_gap(servers, wheels, tmp_path):
     far.environment["HTTPS_PROXY"] = servers.url
     assert "create Deployment shop" in far.run(row=row, helm="bundle/control/bin/helm", check=True)["output"]
     assert "Write a new bundle" in far.refusal(row=newer, stop_after="checks")
+
+
+def test_binaries_with_other_checksums_are_refused(servers, wheels, tmp_path):
+    publish(servers, ["amd64"])
+    side = Side(tmp_path, servers, wheels, cluster_versions={"pause": "3.9", "coredns": "1.14.0"})
+    assert "Do not use this file" in side.run("bundle", code=2)
+    assert not (tmp_path / "bundle.tar").exists()
+
+
+def test_image_with_another_digest_is_refused(servers, tmp_path, monkeypatch):
+    pinned = f"coredns/coredns@{_version.IMAGES['coredns'].digests['1.15.0']}"
+    address = f"{IMAGES}/v2/{pinned.replace('@', '/manifests/')}"
+    servers.files[address] = servers.files[f"{IMAGES}/v2/coredns/coredns/manifests/v1.14.0"]
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("HTTPS_PROXY", servers.url)
+    monkeypatch.setenv("HTTP_PROXY", servers.url)
+    monkeypatch.setenv("SSL_CERT_FILE", str(servers.certificate))
+    target = _plan.ArtifactTarget(
+        kinds=None, versions={"coredns": "1.15.0"}, architecture="amd64", destination="/opt", images=True
+    )
+    (artifact,) = _plan.expand_catalogue({"coredns": _component_table.build_artifact_table()["coredns"]}, target)
+    cache = _cache.ArtifactCache(str(tmp_path / "cache"))
+    with pytest.raises(_plan.ArtifactError, match="does not match"):
+        _skopeo.fetch_archive(
+            artifact,
+            pulled=f"{IMAGES}/{pinned}",
+            tagged=f"{IMAGES}/coredns/coredns:v1.15.0",
+            lock_file=_cache.ChecksumFile(str(tmp_path / "artifacts.lock.txt"), cache),
+            cache=cache,
+            progress=print,
+        )
+    assert f"GET {address}" in servers.requests
