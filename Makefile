@@ -289,6 +289,10 @@ bench-fitting: venv ## measure the CPU time of a restore for a snapshot from bef
 bench-joins: tested-binaries ## measure how long 200 simulated machines of a pool take to join at once (ARGS=number)
 	@PYTHONPATH=collections python -m tests.bench.joins $(ARGS)
 
+.PHONY: bench-throughput
+bench-throughput: integrated-binaries ## measure the traffic between two pods with and without pod-firewall; it needs root
+	@PYTHONPATH=collections python -m tests.bench.throughput $(ARGS)
+
 .PHONY: bench-waits
 bench-waits: integrated-binaries ## measure what membership changes of etcd and expulsions add to the waits that are required
 	@PYTHONPATH=collections python -m tests.bench.waits

@@ -31,10 +31,12 @@ HOST_KINDS = (
     "etcd_events",
     "isolation",
     "master",
+    "metadata_filter",
     "network_policy",
     "node",
     "pool_approver",
     "virtual_address",
+    "vxlan_filter",
 )
 """Kinds of hosts that run components.
 
@@ -49,6 +51,10 @@ OWN_NETWORK = "own_network"
 OWN_PROXY = "own_proxy"
 """Kinds of the nodes on which a program of the user replaces the pod network, and kube-proxy."""
 
+VXLAN_FILTER = "vxlan_filter"
+METADATA_FILTER = "metadata_filter"
+"""Kinds of the nodes that accept VXLAN only from other nodes, and of those that keep pods from the metadata service."""
+
 STATIC_CONTAINERD = "static_containerd"
 """The kind of the nodes that get the static build of containerd."""
 
@@ -59,6 +65,7 @@ ADDONS = (STORAGE, ADDRESSES, INGRESS)
 """Kinds of the nodes that can run an add-on. The variable C(addons_KIND) turns it on."""
 
 POLICY_ENGINE = "kube-network-policies"
+POD_FIREWALL = "pod-firewall"
 POD_ISOLATION = "pod-isolation"
 
 SCRIPT_DIRECTORY = "/usr/local/lib/quorate/"
@@ -126,6 +133,7 @@ class ComponentRow:
         identity: its user in Kubernetes. A standalone component gets a certificate, a kubeconfig in its directory, and
             its RBAC rules.
         files: files of a standalone component in its directory. Each has the template C(NAME.FILE.j2) in the role node.
+        script: the Python script of a standalone component, in C(files) of the role node.
         table: its table of nftables, as family and name. It is restarted if the table is gone, and the table is removed
             with it.
         is_essential: whether the API or the pods of its host need it. It then comes before the other components when
@@ -146,6 +154,7 @@ class ComponentRow:
     unless: str = ""
     identity: Optional[ApiIdentity] = None
     files: tuple[str, ...] = ()
+    script: str = ""
     table: str = ""
     is_essential: bool = True
 
@@ -301,6 +310,15 @@ COMPONENTS = (
         ),
         files=("wait.sh",),
         table="inet kube-network-policies",
+    ),
+    ComponentRow(
+        name=POD_FIREWALL,
+        package="python3",
+        kinds=(VXLAN_FILTER, METADATA_FILTER),
+        program="python3",
+        files=("rules.nft",),
+        script="pod_firewall.py",
+        table="inet pod-firewall",
     ),
     ComponentRow(
         name=POD_ISOLATION,

@@ -21,7 +21,11 @@ ROOT = Path(__file__).resolve().parents[2]
 RECORD = Path(__file__).with_suffix(".txt")
 HEADING = "# Written by `make confirm-refactoring` and `make raise-revision`. Either one also resolves a conflict here."
 # The loader has no revision, because it is a part of the user data.
-SCRIPTS = ("roles/monitoring/files/host_metrics.py", "roles/pools/files/load_agent.py")
+SCRIPTS = (
+    "roles/monitoring/files/host_metrics.py",
+    "roles/node/files/pod_firewall.py",
+    "roles/pools/files/load_agent.py",
+)
 
 ADVICE = """\
 Code that the nodes of pools run has changed:

@@ -33,7 +33,7 @@ SUBJECTS = {
     "Certificates and keys": "pki_* rotate_*",
     "Kubeconfigs": "pki_admin_* pki_break_glass_* pki_user* addons_admin_group",
     "Add-ons and manifests": "addons_*",
-    "Clouds and pools": "cluster_cloud_provider cluster_pools pools_* addons_cloud_*",
+    "Clouds and pools": "cluster_cloud_provider cluster_pools node_metadata_addresses pools_* addons_cloud_*",
     "Metrics and logs": "monitoring_* log_shipper_* node_journald_config",
     "Health checks": "status_* smoke_test_* diagnose_*",
     "Upgrades and reboots": "upgrade_* reboot_* cluster_window_* maintenance_*",

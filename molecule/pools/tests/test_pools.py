@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import time
+import urllib.parse
 from pathlib import Path
 
 import pytest
@@ -47,6 +48,9 @@ class Site(Pools):
         }
         full = {**self.web, "maximum": 0}
         self.variables = {"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": self.web, "full": full}}
+        # The API of the lab's cloud stands in for the metadata service.
+        self.metadata = urllib.parse.urlsplit(cloud.url)
+        self.variables["node_metadata_addresses"] = [self.metadata.hostname]
 
     def save_variables(self):
         (self.folder / "group_vars/all/pools.yml").write_text(yaml.safe_dump(json.loads(json.dumps(self.variables))))
@@ -128,6 +132,30 @@ def test_machines_join_without_a_run(reader, site, workload_on, kubectl, report)
     )
     report(f"The idle agent: {int(memory.split()[1]) / 1024:.1f} MiB")
     assert run_command(site.host("web-1"), "cloud-id").strip() == "nocloud"
+
+
+def test_pods_of_a_pool_reach_the_metadata_service_only_if_it_is_opened(site, workload_on, kubectl):
+    pods = {pod.node: pod.name for pod in workload_on("m1", "web-1", "web-2").pods()}
+
+    def connects(node):
+        script = f"/agnhost connect --timeout=5s {site.metadata.netloc}".split()
+        try:
+            kubectl("exec", f"--namespace={NAMESPACE}", pods[node], "--", *script)
+        except AssertionError as error:
+            if "REFUSED" not in str(error):
+                raise
+            return False
+        return True
+
+    assert (connects("m1"), connects("web-1")) == (True, False)
+    site.web["settings"] = {"node_metadata_addresses": []}
+    try:
+        assert_ok(site.run("site"))
+        assert connects("web-1")
+    finally:
+        del site.web["settings"]
+        assert_ok(site.run("site"))
+    assert not connects("web-1")
 
 
 def test_machine_has_the_files_of_any_worker(site):

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds out which network features the kernel supports.
 
-An "ability" is a mode of kube-proxy, a mode of flannel, the enforcement of NetworkPolicies, or the isolation of pods.
+An "ability" is a mode of kube-proxy or flannel, the enforcement of NetworkPolicies, or the isolation or firewall of pods.
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ NFTABLES = "nftables"
 PROXY_MODES = (IPTABLES, IPVS, NFTABLES)
 FLANNEL_IPTABLES = "flannel_iptables"
 FLANNEL_NFTABLES = "flannel_nftables"
+POD_FIREWALL = "pod_firewall"
 POLICIES = "policies"
 ISOLATION = "isolation"
 
@@ -75,6 +76,9 @@ REQUIREMENTS = {
         "ct state new fib daddr type local numgen random mod 2 == 0 masquerade",
         version=(5, 13),
     ),
+    POD_FIREWALL: KernelRequirements(
+        {**_map_options_to_modules("nf_tables", "nft_ct"), "NF_TABLES_INET": ""}, "ct status dnat drop", version=(4, 16)
+    ),
     POLICIES: KernelRequirements(
         {
             **_map_options_to_modules("nf_tables", "nft_ct", "nft_queue"),
@@ -99,6 +103,10 @@ EXPLANATIONS = {
     NFTABLES: ("run kube-proxy with nftables", "Or set workers_kube_proxy_mode: iptables for it"),
     FLANNEL_IPTABLES: ("run flannel with iptables", "Or set flannel_mode: nftables"),
     FLANNEL_NFTABLES: ("run flannel with nftables", "Or set flannel_mode: iptables"),
+    POD_FIREWALL: (
+        "protect the pod network with nftables",
+        "To do without that, set flannel_peer_networks: [0.0.0.0/0] for it, and in a pool node_metadata_addresses: []",
+    ),
     POLICIES: (
         "enforce NetworkPolicies",
         "To do without them, set node_ignores_network_policy: true for this host, or cluster_network_policy: none",

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ComponentRow
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
 
 CA = "/etc/kubernetes/pki/ca.crt"
 RBAC = "rbac.authorization.k8s.io"
@@ -68,12 +69,16 @@ def _build_inputs(component: ComponentRow, *, templates: Mapping[str, str], serv
     if component.identity:
         kubeconfig = build_kubeconfig(server, user=component.name, directory=component.directory)
         files["kubeconfig"] = {"content": json.dumps(kubeconfig, indent=2)}
+    entries = [
+        {"path": f"{component.directory}/{name}", "mode": "0600", "owner": owner, **source}
+        for name, source in files.items()
+    ]
+    if component.script:
+        script = (ROLES / "node/files" / component.script).read_text(encoding="utf-8")
+        entries.append({"path": _component_table.SCRIPT_DIRECTORY + component.script, "content": script})
     return {
         "directories": [{"path": component.directory, "mode": "0700", "owner": owner}] if files else [],
-        "files": [
-            {"path": f"{component.directory}/{name}", "mode": "0600", "owner": owner, **source}
-            for name, source in files.items()
-        ],
+        "files": entries,
         "watch": [CA] if component.identity else [],
     }
 

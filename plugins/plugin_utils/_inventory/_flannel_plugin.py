@@ -39,6 +39,16 @@ CNI_OF_ADDONS = ("flannel", "multus", "multus-shim")
 """Plugins that give pods the addresses of flannel."""
 
 
+def read_backend(inventory: Inventory, node: str) -> dict[str, Any]:
+    """Return the options of the backend that the inventory sets. They are in lower case, because flannel ignores it."""
+    further = inventory.get_variable(node, "flannel_network", {}).get("Backend")
+    backend = {
+        **inventory.get_variable(node, "flannel_backend", {}),
+        **(further if isinstance(further, Mapping) else {}),
+    }
+    return {str(name).lower(): value for name, value in backend.items()}
+
+
 class Flannel(NetworkPlugin):
     """The pod network for cluster_network: flannel. The base class documents the methods."""
 
@@ -81,6 +91,9 @@ class Flannel(NetworkPlugin):
         if mode == "auto":
             return {ability: name == by_default for name, ability in ABILITIES.items()}
         return {ability: True for name, ability in ABILITIES.items() if name == mode}
+
+    def has_vxlan(self, inventory: Inventory) -> bool:
+        return any(read_backend(inventory, node).get("type", "vxlan") == "vxlan" for node in inventory.nodes)
 
     def list_moved_ports(self, inventory: Inventory, host: str) -> set[int]:
         backend = inventory.get_variable(host, "flannel_backend", {})

@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
     Host,
     Isolation,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flannel_plugin, _ports
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network_plugin import Findings
 
@@ -126,9 +126,7 @@ def _check_cluster(inventory: Inventory) -> Findings:
 
 
 def _check_node(inventory: Inventory, node: str) -> Findings:
-    backend = inventory.get_variable(node, "flannel_network", {}).get("Backend", {})
-    backend = {**inventory.get_variable(node, "flannel_backend", {}), **backend}
-    options = {str(name).lower(): value for name, value in backend.items()}
+    options = _flannel_plugin.read_backend(inventory, node)
     if options.get("type", "vxlan") not in _TUNNELS or options.get("directrouting"):
         yield (
             "needs a tunnel between the nodes, to tell their pods from those of other clusters",

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -27,6 +27,10 @@ PODS_IPV6 = "cluster_pod_network_ipv6"
 SERVICES_IPV6 = "cluster_service_network_ipv6"
 POLICY_KIND = "network_policy"
 """The kind of the nodes that enforce NetworkPolicies."""
+
+PEER_NETWORKS = "flannel_peer_networks"
+EVERYBODY = "0.0.0.0/0"
+"""A node with this peer network does not filter VXLAN, so its kernel needs no nftables."""
 
 DNS_INDEX = 10  # by convention the DNS Service has the tenth address of the service network
 
@@ -66,6 +70,8 @@ def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Netwo
     if policy == "enforce" or (policy == "auto" and inventory.scale.policies and not is_own):
         node_kinds.append(POLICY_KIND)
         components.append(_component_table.POLICY_ENGINE)
+    if plugin.has_vxlan(inventory):
+        node_kinds.append(_component_table.VXLAN_FILTER)
     if _isolation.is_enforced(inventory):
         node_kinds.append(_isolation.KIND)
     if store:
@@ -128,12 +134,18 @@ def list_node_kinds(inventory: Inventory, node: str, cluster_network: Network) -
     node_kinds = [
         kind for kind in cluster_network["node_kinds"] if kind != POLICY_KIND or not _ignores_policy(inventory, node)
     ]
+    node_kinds = apply_peer_networks(node_kinds, inventory.get_variable(node, PEER_NETWORKS, []))
     if node in inventory.masters:
         if _prefers_local_etcd(inventory, node):
             node_kinds.append("etcd_balancer")
         if inventory.get_variable(node, "cluster_api_virtual_address", ""):
             node_kinds.append("virtual_address")
     return node_kinds
+
+
+def apply_peer_networks(kinds: Sequence[str], peer_networks: Sequence[str]) -> list[str]:
+    """Return the kinds of a node, without the filter for VXLAN if everybody is its peer."""
+    return [kind for kind in kinds if kind != _component_table.VXLAN_FILTER or EVERYBODY not in peer_networks]
 
 
 def list_kernel_requirements(inventory: Inventory, node: str, cluster_network: Network) -> dict[str, bool]:
@@ -154,6 +166,8 @@ def list_kernel_requirements(inventory: Inventory, node: str, cluster_network: N
         for proxy_mode in _abilities.PROXY_MODES:
             if proxy_mode in possible:
                 needed[proxy_mode] = proxy_mode in (mode, cluster_network["proxy_mode"])
+    if _component_table.VXLAN_FILTER in list_node_kinds(inventory, node, cluster_network):
+        needed[_abilities.POD_FIREWALL] = True
     if not _ignores_policy(inventory, node) and cluster_network["policy"] in ("auto", "enforce"):
         needed[_abilities.POLICIES] = POLICY_KIND in cluster_network["node_kinds"]
     if _isolation.is_enforced(inventory):

@@ -80,6 +80,10 @@ class NetworkPlugin:
         """
         return {}
 
+    def has_vxlan(self, inventory: Inventory) -> bool:
+        """Return whether it has flannel's tunnels of VXLAN, which pod-firewall protects."""
+        return False
+
     def list_moved_ports(self, inventory: Inventory, host: str) -> set[int]:
         """Return its usual ports that a host does not need."""
         return set()

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._ti
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     is_domain,
     is_path,
+    parse_ipv4_address,
     parse_ipv4_network,
     parse_ipv6_network,
 )
@@ -148,6 +149,10 @@ _SECONDS = _require_range("a number of seconds", 0)
 _RETENTION = _require_range("a number (0 keeps all)", 0)
 _BYTES = _require_range("a number of bytes", 0)
 _DAYS = _require_range("a number of days", 1, _pki_model.MAX_DAYS)
+_NETWORK = ValueRule(
+    "an IPv4 network, such as 192.0.2.0/24, or an IPv6 network",
+    lambda value: bool(parse_ipv4_network(value) or parse_ipv6_network(value)),
+)
 # Ansible treats 0 as all hosts at once.
 _BATCH = ValueRule("a number of hosts (1 or more), or a percentage from 1% to 100%,", _is_batch_size, per_item=False)
 
@@ -209,6 +214,7 @@ RULES: Mapping[str, ValueRule] = {
     ),
     "etcd_snapshot_randomized_delay": _SECONDS,
     "flannel_etcd_prefix": ValueRule("a path of plain names, such as /coreos.com/network,", is_path),
+    "flannel_peer_networks": _NETWORK,
     "heal_after": _SECONDS,
     "heal_every": _require_range("a number of seconds", 1),
     "heal_cooldown": _SECONDS,
@@ -236,15 +242,13 @@ RULES: Mapping[str, ValueRule] = {
     "node_answer_timeout": _require_range("a number of seconds", 1),
     "node_package_lock_timeout": _require_range("a number of seconds", 1),
     "node_clock_skew": _require_range("a number of seconds", 0.1),
-    "node_firewall_networks": ValueRule(
-        "an IPv4 network, such as 192.0.2.0/24, or an IPv6 network",
-        lambda value: bool(parse_ipv4_network(value) or parse_ipv6_network(value)),
-    ),
+    "node_firewall_networks": _NETWORK,
     "node_free_space": _BYTES,
     "node_journald_config": ValueRule(
         "a name of a setting of journald and its value on one line", _is_journald_setting
     ),
     "node_extra_packages": ValueRule("a name of a binary and the name of its package", _is_package),
+    "node_metadata_addresses": ValueRule("an IPv4 address", lambda value: bool(parse_ipv4_address(value))),
     "node_modules": _require_pattern("a name of a kernel module, such as br_netfilter,", _KERNEL_MODULE),
     "node_sysctls": ValueRule("a name of a kernel setting and a text or a number on one line", _is_sysctl),
     "pki_admin_groups": _require_pattern("a text of 1 to 64 characters", _SUBJECT),

@@ -118,7 +118,7 @@ def _check_exposure(host: Host, observation: Observation) -> Iterator[PreflightF
     if _addresses.list_candidates(observation).keys() & observation["system"]["exposed_addresses"]:
         yield PreflightFinding(
             "It has a public address, and no firewall that the run can see. So the Internet may reach the ports of the "
-            "cluster, and VXLAN lets anybody send packets to pods. Turn on ufw or firewalld, and set "
+            "cluster. Turn on ufw or firewalld, and set "
             "node_firewall_networks to the networks of your hosts. If the firewall of your cloud or your own rules "
             "protect it, set node_firewall_networks: []. See docs/hosts.md#hosts-with-a-public-address.",
             WARNING,

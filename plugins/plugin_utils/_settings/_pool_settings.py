@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _empty_values,
     _network,
     _pool_checks,
+    _text_values,
     _variables,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
@@ -175,7 +176,11 @@ def list_machine_kinds(machine: _expressions.Evaluator, of_cluster: Sequence[str
     ]
     if machine.evaluate_for_roles("container_runtime_static"):
         options.append(_component_table.STATIC_CONTAINERD)
-    return ["node", "worker", machine.evaluate_for_roles("container_runtime_name"), *options, *of_cluster]
+    if _text_values.as_list(machine.evaluate_for_roles("node_metadata_addresses")):
+        options.append(_component_table.METADATA_FILTER)
+    peer_networks = _text_values.as_list(machine.evaluate_for_roles(_network.PEER_NETWORKS))
+    options += _network.apply_peer_networks(of_cluster, peer_networks)
+    return ["node", "worker", machine.evaluate_for_roles("container_runtime_name"), *options]
 
 
 def list_set_variables(machine: _expressions.Evaluator) -> list[str]:

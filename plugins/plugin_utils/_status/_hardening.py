@@ -200,6 +200,7 @@ RULES = (
         unless={"cluster_network": _is("none"), "cluster_network_policy": _is("external")},
     ),
     HardeningRule("node", "NetworkPolicies fail open", {"cluster_network_policy_failure": _is("open")}),
+    HardeningRule("node", "any machine can send VXLAN to pods", {"flannel_peer_networks": _lists("0.0.0.0/0")}),
 )
 
 

@@ -44,6 +44,7 @@ COMPONENT_CATEGORIES = {
     "etcd": ETCD,
     "etcd-events": ETCD,
     **dict.fromkeys((*_component_table.list_pod_network_components(), _component_table.POLICY_ENGINE), NETWORK),
+    _component_table.POD_FIREWALL: NETWORK,
     "api-virtual-address": API,
     "etcd-load-balancer": API,
     "kube-apiserver": API,
@@ -198,6 +199,9 @@ def check_drift(facts: ClusterFacts) -> Iterator[StatusFinding]:
             continue  # Its drift has the same cause as that of the pod network.
         if component == _component_table.POLICY_ENGINE:
             what = f"no NetworkPolicy is enforced on {show_hosts(names)}: {drift.text}"
+            yield StatusFinding(BROKEN, NETWORK, what, site, names)
+        elif component == _component_table.POD_FIREWALL:
+            what = f"the pod network is not protected on {show_hosts(names)}: {drift.text}"
             yield StatusFinding(BROKEN, NETWORK, what, site, names)
         elif drift.effect != _effects.NOT_ON_NETWORK:
             yield _pod_network.build_drift_finding(facts, drift, names)

@@ -7,6 +7,9 @@ flannel_etcd_prefix: /coreos.com/network
 flannel_backend:
   Type: vxlan
 
+# Networks from which a node accepts VXLAN, besides the addresses of the other nodes, such as those behind NAT. 0.0.0.0/0 turns the filter off.
+flannel_peer_networks: []
+
 # Where flannel writes its rules, and portmap those for hostPorts: iptables or nftables.
 # auto is nftables if the cluster was built with nftables for both flannel and kube-proxy. Older clusters have iptables.
 flannel_mode: auto

@@ -32,6 +32,13 @@ argument_specs:
         type: dict
         default:
           Type: vxlan
+      flannel_peer_networks:
+        description:
+          - Networks from which a node accepts VXLAN, besides the addresses of the other nodes. Set it if NAT changes the source of their packets.
+          - V(0.0.0.0/0) turns the filter off for both address families, as a kernel without nftables needs.
+        type: list
+        elements: str
+        default: []
       flannel_mode:
         description:
           - Where flannel writes its rules, and the CNI plugin C(portmap) those for hostPorts.

@@ -62,6 +62,10 @@ node_logs: false
 # Whether this node runs without kube-network-policies, because its kernel does not support it. No NetworkPolicy is then enforced on it.
 node_ignores_network_policy: false
 
+# Addresses of the cloud's metadata service. On the machines of pools, pods reach only DNS there. [] in the settings of a pool opens it.
+# Most clouds have the first one. The others are those of Scaleway and Alibaba Cloud.
+node_metadata_addresses: [169.254.169.254, 169.254.42.42, 100.100.100.200]
+
 # Unit templates that replace those of standalone components, by unit, such as {node-exporter: /path/of/mine.service.j2}.
 # UNIT.FILE replaces the template of another file of the component.
 node_unit_templates: {}

@@ -174,6 +174,13 @@ argument_specs:
           - IPv6 address at which the other nodes reach this one. Each node of a dual-stack cluster needs it.
         type: str
         default: ""
+      node_metadata_addresses:
+        description:
+          - Addresses of the cloud's metadata service, which has the token of a pool. On the machines of pools, pods cannot connect to them, except for DNS.
+          - C([]) in the settings of a pool opens the service to its pods. Hosts of the inventory ignore this variable.
+        type: list
+        elements: str
+        default: [169.254.169.254, 169.254.42.42, 100.100.100.200]
       node_ignores_network_policy:
         description:
           - Whether this node runs without kube-network-policies, because its kernel does not support it. No NetworkPolicy is then enforced on it.

@@ -27,7 +27,7 @@ def test_each_change_is_confirmed_or_has_raised_the_revision():
 @pytest.fixture
 def root(tmp_path, monkeypatch):
     """A copy of the code of pools, with a record that is up to date."""
-    for folder in ("plugins/module_utils", "roles/monitoring/files", "roles/pools/files"):
+    for folder in ("plugins/module_utils", "roles/monitoring/files", "roles/node/files", "roles/pools/files"):
         shutil.copytree(checkout.ROOT / folder, tmp_path / folder, ignore=shutil.ignore_patterns("__pycache__"))
     shutil.copy(_pool_revision.CODE_REVISIONS, tmp_path / "revisions.json")
     monkeypatch.setattr(_pool_revision, "CODE_REVISIONS", tmp_path / "revisions.json")

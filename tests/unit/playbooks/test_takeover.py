@@ -170,7 +170,9 @@ TRUSTING_POOL = {**POOL, "settings": {"node_trusted_cas": make_ca("Example Proxy
         ("4b74339d", {"web": POOL, "private": TRUSTING_POOL}),
     ],
 )
-def test_run_restarts_only_the_approver_and_keeps_the_revisions_in_a_cluster_with_all_options(tmp_path, release, pools):
+def test_run_restarts_only_the_approver_and_adds_the_pod_firewall_in_a_cluster_with_all_options(
+    tmp_path, release, pools
+):
     cluster = Cluster(tmp_path)
     for name, runtime in zip(cluster.add_workers(2), ("crio", "docker")):
         cluster.groups["workers"][name]["container_runtime_name"] = runtime
@@ -197,9 +199,11 @@ def test_run_restarts_only_the_approver_and_keeps_the_revisions_in_a_cluster_wit
     assert "artifacts" not in {module for _host, module, _arguments in run.calls}
     # The script that saves snapshots has changed.
     assert {host for host, module, _arguments in run.calls if module == "timer"} <= set(cluster.groups["masters"])
-    assert {host for host, module, _arguments in run.calls if module == "components"} <= set(cluster.groups["masters"])
     assert [given for _host, module, given in run.calls if module == "node" and given.get("state") == "drained"] == []
-    assert read_components(cluster) == components
+    after = read_components(cluster)
+    assert after.items() >= components.items()
+    nodes = {**cluster.groups["masters"], **cluster.groups["workers"]}
+    assert after.keys() - components.keys() == {(name, "pod-firewall") for name in nodes}
     for name in cluster.groups["workers"]:
         pems = [entry["pem"].encode() for entry in cluster.host(name).state["certificates"].values()]
         lifetimes = [
@@ -208,5 +212,8 @@ def test_run_restarts_only_the_approver_and_keeps_the_revisions_in_a_cluster_wit
         assert min(lifetimes).days > 3600
     definitions = find_published_definitions(run)
     assert len(revisions) == len(pools)
-    assert get_revisions(definitions) == revisions
+    for name, definition in definitions.items():
+        [firewall] = [one for one in definition["components"] if one["name"] == "pod-firewall"]
+        assert "ip daddr 169.254.169.254 tcp dport != 53" in firewall["files"][0]["content"]
+        assert definition["revision"] != revisions[name]
     assert list_scripts(definitions) <= json.loads(_pool_revision.CODE_REVISIONS.read_text()).keys()

@@ -54,9 +54,9 @@ def test_enabled_options_are_kinds_of_a_host() -> None:
     result = fact({"masters": ["m1"], "workers": ["w1", "w2"], "etcd": ["e1"]}, hosts={"w1": on, "e1": on})["hosts"]
     assert {name: host["kinds"] for name, host in result.items()} == {
         "e1": ["etcd", "node_metrics"],
-        "m1": ["master", "node"],
-        "w1": ["node", "worker", "node_metrics"],
-        "w2": ["node", "worker"],
+        "m1": ["master", "node", "vxlan_filter"],
+        "w1": ["node", "worker", "node_metrics", "vxlan_filter"],
+        "w2": ["node", "worker", "vxlan_filter"],
     }
 
 
@@ -67,8 +67,8 @@ def test_the_container_runtime_is_a_kind_of_each_node() -> None:
     )["hosts"]
     assert {name: host["kinds"] for name, host in result.items()} == {
         "e1": ["etcd"],
-        "m1": ["master", "node", "containerd"],
-        "w1": ["node", "worker", "crio"],
+        "m1": ["master", "node", "containerd", "vxlan_filter"],
+        "w1": ["node", "worker", "crio", "vxlan_filter"],
     }
 
 
@@ -150,10 +150,10 @@ def test_stacked_cluster() -> None:
             "own_resolver": False,
             "own_firewall": False,
             "own_programs": False,
-            "abilities": {"flannel_iptables": True, "iptables": True},
+            "abilities": {"flannel_iptables": True, "iptables": True, "pod_firewall": True},
         },
         "peer_url": "https://192.0.2.11:2380",
-        "kinds": ["etcd", "master", "node", "etcd_balancer"],
+        "kinds": ["etcd", "master", "node", "vxlan_filter", "etcd_balancer"],
         "zone": "a",
         "region": "",
         "labels": {},
@@ -186,25 +186,35 @@ def test_order_of_groups_and_hosts_does_not_matter() -> None:
         pytest.param(
             {"masters": ["a"], "workers": ["a"]},
             "stacked",
-            {"a": ["etcd", "master", "node", "worker"]},
+            {"a": ["etcd", "master", "node", "worker", "vxlan_filter"]},
             id="single host",
         ),
         pytest.param(
             {"masters": ["a"], "workers": ["b"], "etcd": ["a"]},
             "stacked",
-            {"a": ["etcd", "master", "node"], "b": ["node", "worker"]},
+            {"a": ["etcd", "master", "node", "vxlan_filter"], "b": ["node", "worker", "vxlan_filter"]},
             id="group etcd equals masters",
         ),
         pytest.param(
             {"masters": ["a"], "workers": ["b"], "etcd": ["c"], "etcd_spares": ["d"]},
             "external",
-            {"a": ["master", "node"], "b": ["node", "worker"], "c": ["etcd"], "d": ["etcd_spare"]},
+            {
+                "a": ["master", "node", "vxlan_filter"],
+                "b": ["node", "worker", "vxlan_filter"],
+                "c": ["etcd"],
+                "d": ["etcd_spare"],
+            },
             id="external",
         ),
         pytest.param(
             {"masters": ["a"], "workers": ["b"], "etcd": ["a", "c", "d"]},
             "external",
-            {"a": ["etcd", "master", "node", "etcd_balancer"], "b": ["node", "worker"], "c": ["etcd"], "d": ["etcd"]},
+            {
+                "a": ["etcd", "master", "node", "vxlan_filter", "etcd_balancer"],
+                "b": ["node", "worker", "vxlan_filter"],
+                "c": ["etcd"],
+                "d": ["etcd"],
+            },
             id="move from stacked to external etcd",
         ),
     ],
@@ -574,3 +584,20 @@ def test_each_version_may_begin_with_v() -> None:
 def test_masters_with_pools_need_no_worker() -> None:
     found = fact({"masters": ["m1"]}, cluster_pools={"web": {"network": "10.0.1.0/24", "maximum": 5}})
     assert (found["workers"], found["hosts"]["m1"]["taints"]) == ([], [_topology.CONTROL_PLANE_TAINT])
+
+
+@pytest.mark.parametrize(
+    ("settings", "filtering"),
+    [
+        ({"flannel_backend": {"Type": "vxlan", "DirectRouting": True}}, ["m1", "w1"]),
+        ({"flannel_peer_networks": ["198.51.100.0/24"]}, ["m1", "w1"]),
+        ({"hosts": {"w1": {"flannel_peer_networks": ["0.0.0.0/0"]}}}, ["m1"]),
+        ({"flannel_backend": {"Type": "wireguard"}}, []),
+        ({"flannel_network": {"Backend": {"Type": "host-gw"}}}, []),
+        ({"cluster_network": "none"}, []),
+    ],
+)
+def test_only_nodes_that_filter_vxlan_need_nftables_for_it(settings: dict[str, Any], filtering: list[str]) -> None:
+    hosts = fact({"masters": ["m1"], "workers": ["w1"], "etcd": ["e1"]}, **settings)["hosts"]
+    assert [name for name, host in hosts.items() if "vxlan_filter" in host["kinds"]] == filtering
+    assert [name for name, host in hosts.items() if host["expects"]["abilities"].get("pod_firewall")] == filtering
