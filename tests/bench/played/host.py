@@ -201,8 +201,12 @@ class Host(Server):
         name, former = component.name, copy.deepcopy(self.state) if action == _plan.RESTART else None
         if former and not given.get("allow_restart", True) and not self._why_not_ready(name):
             return f"{name}.service is ready by now, although it was down when this run gathered facts. It was not changed."
+        unit = copy.deepcopy(self.state["components"].get(name, {}).get("unit", {}))
         if action:
             self._install(component)
+        if action == "update" and component.state == _model.STARTED and "started" in unit:
+            # Only files have changed, so the process is the same.
+            self.state["components"][name]["unit"]["started"] = unit["started"]
         if component.state != _model.STARTED:
             return ""
         if action and name in INSTANCES:
