@@ -44,7 +44,9 @@ options:
     default: 300
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import dataclasses
 import functools

@@ -31,4 +31,6 @@ options:
     default: true
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""

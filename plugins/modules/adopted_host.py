@@ -69,7 +69,9 @@ options:
       forgotten: Back up the record and the copies.
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 from collections.abc import Mapping
 from typing import Any

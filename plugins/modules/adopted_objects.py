@@ -57,7 +57,9 @@ options:
     default: 180
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 from typing import Any
 

@@ -33,7 +33,9 @@ options:
     default: 60
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 from collections.abc import Iterable, Mapping
 from typing import Any

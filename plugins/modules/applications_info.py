@@ -56,7 +56,9 @@ options:
     default: 60
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -206,7 +206,9 @@ notes:
   - Hosts with the architectures amd64 and arm64 are supported.
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import os
 from typing import Any

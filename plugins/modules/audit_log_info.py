@@ -30,7 +30,9 @@ options:
     required: true
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import glob
 import json

@@ -79,4 +79,6 @@ requirements:
   - cryptography >= 42 on the control node
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""

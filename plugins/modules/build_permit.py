@@ -19,4 +19,6 @@ extends_documentation_fragment:
   - quorate.kubernetes._internal
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""

@@ -45,4 +45,6 @@ options:
     choices: [command, copy, file, lineinfile, package, ping, reboot, slurp, systemd_service, wait_for_connection]
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""

@@ -52,7 +52,9 @@ options:
     type: path
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import base64
 import contextlib

@@ -221,7 +221,9 @@ requirements:
   - cryptography >= 42 on the control node
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import dataclasses
 from typing import Any, Optional

@@ -21,4 +21,6 @@ extends_documentation_fragment:
 options: {}
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""

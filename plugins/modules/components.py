@@ -223,7 +223,9 @@ notes:
   - Needs systemd.
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import dataclasses
 from collections.abc import Mapping

@@ -55,4 +55,6 @@ options:
       written: Write the archive, and print what it has and lacks.
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""

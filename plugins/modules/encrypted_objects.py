@@ -40,7 +40,9 @@ options:
     default: []
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 from collections.abc import Iterable, Iterator
 from typing import Any

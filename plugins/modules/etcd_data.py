@@ -62,7 +62,9 @@ options:
     default: /var/lib/quorate/etcd-copy
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import contextlib
 import hashlib

@@ -70,7 +70,9 @@ options:
     default: 600
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import base64
 import contextlib

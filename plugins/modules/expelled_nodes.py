@@ -64,7 +64,9 @@ notes:
   - The page C(docs/security.md#expel-a-compromised-host) of the collection has the procedure.
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import dataclasses
 from collections.abc import Iterable, Mapping

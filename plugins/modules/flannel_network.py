@@ -43,7 +43,9 @@ options:
     default: /coreos.com/network
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import json
 from typing import Any, Optional

@@ -23,7 +23,9 @@ options:
     default: 20
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 from typing import Any
 

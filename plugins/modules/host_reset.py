@@ -75,7 +75,9 @@ notes:
   - Needs systemd.
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import time
 from contextlib import ExitStack

@@ -26,7 +26,9 @@ options:
     required: true
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 from typing import Any
 

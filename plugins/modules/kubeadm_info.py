@@ -35,7 +35,9 @@ options:
     default: false
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import os
 from typing import Any

@@ -35,7 +35,9 @@ options:
     default: 6443
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 from typing import Any
 

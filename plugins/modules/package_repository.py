@@ -57,7 +57,9 @@ options:
     default: {}
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import json
 import os

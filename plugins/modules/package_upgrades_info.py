@@ -19,7 +19,9 @@ extends_documentation_fragment:
   - quorate.kubernetes._internal
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import shutil
 import tempfile

@@ -58,4 +58,6 @@ options:
     default: https://127.0.0.1:6443
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""

@@ -50,7 +50,9 @@ options:
     default: 600
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import time
 from collections.abc import Mapping

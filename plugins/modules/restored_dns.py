@@ -50,7 +50,9 @@ options:
     default: 300
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import concurrent.futures
 import time

@@ -48,7 +48,9 @@ options:
     default: 300
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import json
 from collections.abc import Sequence

@@ -30,7 +30,9 @@ options:
     default: 120
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import socket
 import ssl

@@ -34,7 +34,9 @@ options:
     type: str
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import base64
 from collections.abc import Iterable, Iterator, Mapping

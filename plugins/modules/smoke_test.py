@@ -94,7 +94,9 @@ options:
     type: str
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import dataclasses
 from typing import Any

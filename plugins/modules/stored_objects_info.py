@@ -49,7 +49,9 @@ options:
     default: 300
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import json
 import os

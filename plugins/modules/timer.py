@@ -49,7 +49,9 @@ options:
     type: str
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import os
 import stat

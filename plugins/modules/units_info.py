@@ -32,7 +32,9 @@ options:
     default: 1000
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 from typing import Any
 

@@ -36,7 +36,9 @@ options:
     default: ""
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import base64
 import re

@@ -41,4 +41,6 @@ options:
     default: pool-agent.service.j2
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""

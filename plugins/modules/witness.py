@@ -85,7 +85,9 @@ options:
     default: false
 """
 
-EXAMPLES = "# Only the playbooks of the collection call this module."
+EXAMPLES = r"""
+# Only the playbooks of the collection call this module.
+"""
 
 import hashlib
 from typing import Any
