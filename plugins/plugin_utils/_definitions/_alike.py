@@ -273,4 +273,4 @@ class WorkerDefinition:
         missing_files = _artifacts_plan.find_missing_files(files, observed)
         links = _artifacts_plan.list_links((file.artifact for file in files), settings["links"])
         missing_links = _artifacts_plan.find_missing_links(links, observed, settings["destination"])
-        return bool(missing_files or missing_links or settings["refusals"])
+        return bool(missing_files or missing_links)
