@@ -180,9 +180,7 @@ class Builder:
         from .definitions import as_released  # only now, because it needs PyYAML
 
         (generator,) = self._build_with_go(build, folder, architecture=platform.architecture())
-        env = dict(
-            golang.environment(self.cache, architecture=platform.architecture(), cgo=False, go_mods=[folder / "go.mod"])
-        )
+        env = dict(golang.environment(architecture=platform.architecture(), cgo=False))
         # The generator runs the go command.
         env["PATH"] = f"{Path(golang.toolchain(self.cache)).parent}:{env['PATH']}"
         generated = run(
@@ -219,7 +217,7 @@ class Builder:
         # The linker drops debug information anyway. Without it, the compiler has a quarter less work.
         command += ["-gcflags", "all=-dwarf=false"]
         command += ["-tags", ",".join([*build.tags, "netgo", "osusergo"] if cgo else build.tags)]
-        env = dict(golang.environment(self.cache, architecture=architecture, cgo=cgo, go_mods=[folder / "go.mod"]))
+        env = dict(golang.environment(architecture=architecture, cgo=cgo))
         if cgo:
             env |= {
                 "CC": self._compiler(architecture),
@@ -237,14 +235,12 @@ class Builder:
     def _resolve(self, build: Recipe, folder: Path) -> None:
         """Write a go.mod and let Go resolve all dependencies. The checksum database verifies them."""
         go = golang.toolchain(self.cache)
-        go_mods = {
-            module: golang.go_mod_of(self.cache, module, version.removeprefix("v"))
-            for module, version in build.modules.items()
-        }
-        env = golang.environment(self.cache, architecture=platform.architecture(), cgo=False, go_mods=go_mods.values())
+        env = golang.environment(architecture=platform.architecture(), cgo=False)
         staging: tuple[str, ...] = ()
         if "k8s.io/kubernetes" in build.modules:
-            staging = staging_modules(go_mods["k8s.io/kubernetes"].read_text(encoding="utf-8"))
+            version = build.modules["k8s.io/kubernetes"].removeprefix("v")
+            upstream = golang.go_mod_of(self.cache, "k8s.io/kubernetes", version)
+            staging = staging_modules(upstream.read_text(encoding="utf-8"))
         if build.types:
             (folder / "types.go").write_text(imports_of_types(build), encoding="utf-8")
         if COREDNS in build.modules:

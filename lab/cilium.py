@@ -73,7 +73,7 @@ def _build_programs(cache: paths.Cache, sources: Path, folder: Path) -> dict[str
         [*command, *(f"./{package}" for package in PROGRAMS.values())],
         label=f"cilium {VERSION}",
         log=cache.build / f"cilium-{VERSION}.log",
-        env=golang.environment(cache, architecture=platform.architecture(), cgo=False, go_mods=[sources / "go.mod"]),
+        env=golang.environment(architecture=platform.architecture(), cgo=False),
         cwd=sources,
     )
     return {name: folder / Path(package).name for name, package in PROGRAMS.items()}

@@ -21,9 +21,7 @@ from .versions import IMAGES_FROM_KUBERNETES, PACKAGES, VELERO_PLUGIN, minor
 Item = tuple[str, str, str]  # package, version, architecture
 Download = Callable[[Path], list[Path]]  # downloads the programs of a package into a folder
 
-GO = "1.26.0"
-# For modules that need a later minor version of Go than the machine has. The go command downloads it from the module proxy.
-NEWER_GO = "1.27.3"
+GO = "1.27.0"
 OWN_MODULE = "quorate.kubernetes/lab"
 
 
@@ -470,30 +468,3 @@ def is_newer_go(reported: str) -> bool:
     return version is not None and (int(version[1]), int(version[2])) >= tuple(
         int(part) for part in minor(GO).split(".")
     )
-
-
-def go_for(go_mods: Iterable[str], *, installed: str) -> str:
-    """The value of GOTOOLCHAIN for modules with these go.mod files. `installed` is the output of go env GOVERSION.
-
-    The installed toolchain is preferred, because another one cannot use its build cache.
-    """
-    needed = max(
-        (version for text in go_mods for version in re.findall(r"^go (\S+)", text, re.MULTILINE)),
-        key=_numbers,
-        default=GO,
-    )
-    if _numbers(needed) <= _numbers(installed):
-        return "local"
-    # A later minor version can change a program: with Go 1.27, metrics-server 0.9.1 serves an invalid OpenAPI document.
-    if _numbers(needed)[:2] == _numbers(installed)[:2]:
-        return f"go{needed}"
-    if _numbers(needed) > _numbers(NEWER_GO):
-        raise LabError(
-            f"a module needs Go {needed}, but the newest Go of the lab is {NEWER_GO}; raise NEWER_GO in lab/programs.py"
-        )
-    return f"go{NEWER_GO}"
-
-
-def _numbers(go: str) -> tuple[int, ...]:
-    version = re.search(r"\d+(\.\d+)+", go)
-    return tuple(map(int, version[0].split("."))) if version else ()

@@ -113,6 +113,6 @@ def _build_with_go(source: Source, program: Path, sources: Path, *, cache: Cache
         [*command, "-tags", source.tags, "-ldflags", " ".join(linker), "-o", str(program), f"./{source.folder}"],
         label=f"{program.name} {source.version}",
         log=cache.build / f"{program.name}-{source.version}-{architecture}.log",
-        env=golang.environment(cache, architecture=architecture, cgo=False, go_mods=[sources / "go.mod"]),
+        env=golang.environment(architecture=architecture, cgo=False),
         cwd=sources,
     )

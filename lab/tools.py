@@ -30,7 +30,7 @@ def install(cache: paths.Cache, name: str, *, package: str, module: str = "") ->
             command = ["micromamba", "create", "--yes", f"--prefix={prefix}", "--channel=conda-forge", package]
             run_long(command, label=name, log=log)
         elif module:
-            environment = golang.environment(cache, architecture=platform.architecture(), cgo=False)
+            environment = golang.environment(architecture=platform.architecture(), cgo=False)
             flags = ["-trimpath", "-gcflags", "all=-dwarf=false", "-ldflags", "-s -w"]
             build = [golang.toolchain(cache), "install", *flags, module]
             run_long(build, label=name, log=log, env={**environment, "GOBIN": str(prefix / "bin")})

@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       # Runners share their addresses, and so GitHub's limit for anonymous requests.
       - name: Log in to the API of GitHub
         env:

@@ -99,8 +99,6 @@ class Build:
             [golang.toolchain(self.cache), *verb, *flags, "-o", str(target), package],
             label=target.name,
             log=self.cache.build / f"e2e-{self.version}-{target.name}.log",
-            env=golang.environment(
-                self.cache, architecture=platform.architecture(), cgo=False, go_mods=[target.with_name("go.mod")]
-            ),
+            env=golang.environment(architecture=platform.architecture(), cgo=False),
             cwd=target.parent,
         )

@@ -23,8 +23,8 @@ cd "$copy"
 if [ "$1" = sanity ] && [[ " $* " != *" --test"* && " $* " != *" --skip-test=pylint "* ]] && [[ $(ansible-test --version) == *" 2.22."* ]]; then
     ansible-test "$@" --skip-test pylint
     environment=$("$here/ansible_environment.sh" 2.21)
-    # With the Python of the other tests. The pip in an older one may not trust the CAs of this machine, which a mirror of PyPI can need.
-    python=$(python -c 'import sys; print("%d.%d" % sys.version_info[:2])')
+    # With the newest Python that 2.21 knows. The pip in an older one may not trust the CAs of this machine, which a mirror of PyPI can need.
+    python=$(awk '/^2\.21\./ { print $NF }' "$here/ansible_versions.txt")
     PATH=$environment/bin:$PATH exec ansible-test "$@" --test pylint --python "$python"
 fi
 exec ansible-test "$@"

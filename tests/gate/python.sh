@@ -36,6 +36,8 @@ while read -r release pythons; do
     esac
     tried="$tried
   ansible-core $release runs on Python $pythons"
+    # The newest release gets its newest Python. A version that is asked for gets its oldest, so that the tests cover both ends.
+    [ -n "$wanted" ] || pythons=$(echo "$pythons" | tr ' ' '\n' | tac)
     for version in $pythons; do
         if python=$(find_python "$version"); then
             echo "$release $python"

@@ -42,7 +42,7 @@ def install() -> None:
     plugin = directory() / "kubectl-oidc_login"
     if not plugin.exists():
         environment = {
-            **golang.environment(cache, architecture=platform.architecture(), cgo=False),
+            **golang.environment(architecture=platform.architecture(), cgo=False),
             "GOBIN": str(directory()),
         }
         command = [

@@ -58,7 +58,7 @@ def generate(package: str, version: str, cache: paths.Cache) -> Path:
     configs = CONFIGS if package == "kubernetes" else {}
     go = golang.toolchain(cache)
     # flanneld needs cgo on amd64, and the reader does not know C.
-    target = golang.environment(cache, architecture="arm64", cgo=False, go_mods=[lock / "go.mod"])
+    target = golang.environment(architecture="arm64", cgo=False)
     native = {**target, "GOARCH": ""}
     fields = "-json=ImportPath,Name,Dir,GoFiles,Imports,ImportMap,Standard"
     listed = run([go, "list", "-mod=readonly", "-deps", fields, *mains.values()], env=target, cwd=lock, timeout=TIMEOUT)

@@ -45,6 +45,7 @@ def run(tmp_path):
         pytest.param(
             ["9.11"], ["9.12", "9.13"], [], "2.22.0", ".pyenv/versions/9.13.0/bin/python3", id="a newer one in pyenv"
         ),
+        pytest.param(["9.13", "9.14"], [], [], "2.22.0", "bin/python9.14", id="the newest Python"),
         pytest.param(["9.11"], ["9.13"], ["2.19"], "2.19.15", "bin/python9.11", id="a version gets its oldest Python"),
         pytest.param([], ["9.13"], ["2.19"], "2.19.15", ".pyenv/versions/9.13.0/bin/python3", id="or a later one"),
     ],

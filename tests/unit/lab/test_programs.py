@@ -112,11 +112,11 @@ def test_agnhost_uses_the_lock_of_kubernetes() -> None:
 @pytest.mark.parametrize(
     ("reported", "expected"),
     [
-        ("go1.26.8", True),
-        ("go1.26", True),
-        ("go1.27rc1", True),
+        ("go1.27.5", True),
+        ("go1.27", True),
+        ("go1.28rc1", True),
         ("go2.0", True),
-        ("go1.25.9", False),
+        ("go1.26.8", False),
         ("devel", False),
         ("", False),
     ],
@@ -177,30 +177,6 @@ def test_lab_inventories_install_the_built_versions() -> None:
     """If the lab builds another version than the default of the collection, its inventories must set this version."""
     variables = yaml.safe_load((LOCKS.parent / "group_vars/all.yml").read_text(encoding="utf-8"))
     assert variables["cluster_versions"] == OVERRIDES
-
-
-@pytest.mark.parametrize(
-    ("needed", "installed", "is_enough"),
-    [
-        ([], "go1.26.8", True),
-        (["1.25", "1.26.8"], "go1.26.8", True),
-        (["1.26.0", "1.27.0"], "go1.26.8 X:nodwarf5", False),
-        (["1.27"], "go1.26.8", False),
-        (["1.27.0"], "go1.27.1", True),
-    ],
-)
-def test_the_installed_go_builds_what_it_can(needed: list[str], installed: str, is_enough: bool) -> None:
-    go_mods = [f"module example.com/a\n\ngo {version}\n\ngodebug default=go1.99\n" for version in needed]
-    assert programs.go_for(go_mods, installed=installed) == ("local" if is_enough else f"go{programs.NEWER_GO}")
-
-
-def test_a_module_that_needs_a_later_patch_gets_no_later_minor_version() -> None:
-    assert programs.go_for(["go 1.26.10\n"], installed="go1.26.8") == "go1.26.10"
-
-
-def test_a_module_that_needs_an_unknown_go_is_refused() -> None:
-    with pytest.raises(LabError, match=r"needs Go 1\.99\.0.*raise NEWER_GO"):
-        programs.go_for(["go 1.99.0\n"], installed="go1.26.8")
 
 
 @pytest.mark.parametrize(
