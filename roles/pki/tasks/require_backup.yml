@@ -8,6 +8,6 @@
 
 - name: Check that the snapshot leaves the member
   ansible.builtin.assert:
-    that: etcd_snapshot_destination | default('snapshots') is truthy
+    that: etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots') is truthy
     fail_msg: Nothing was changed, because this run ends with a backup, whose snapshot would stay on a member. Remove the empty etcd_snapshot_destination.
     quiet: true

@@ -18,7 +18,7 @@
 
     - name: Check that the snapshots leave the members
       ansible.builtin.assert:
-        that: hostvars[__pki_timer_member].etcd_snapshot_destination | default('snapshots') is truthy
+        that: hostvars[__pki_timer_member].etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots') is truthy
         fail_msg: Each backup would fail, because its snapshot would stay on an etcd member. Remove the empty etcd_snapshot_destination.
         quiet: true
 
