@@ -22,13 +22,11 @@ together:
 default:
   tier: long
   binaries: [metrics_server]
-  former_names: [outage, troubles]
 
 journey:
   tier: long
   binaries: [previous_kubernetes]
   repeat_with: INSTALL=git FILE=test_journey.py
-  former_names: [events, virtual_address]
 
 trial:
   tier: long
@@ -45,7 +43,6 @@ drains:
 
 rotate:
   tier: long
-  former_names: [team]
 
 lock_out:
   tier: long
@@ -68,7 +65,6 @@ external:
 heal:
   tier: long
   untimed: true
-  former_names: [restore]
 
 recovery:
   tier: long
@@ -77,18 +73,15 @@ recovery:
 members:
   tier: long
   untimed: true
-  former_names: [members_moved]
 
 distributions:
   tier: long
   setup: [firewall]
   binaries: [metrics_server, otelcol_contrib]
-  former_names: [one_master]
 
 runtimes:
   tier: long
   binaries: [previous_kubernetes, runtimes]
-  former_names: [dual_stack]
 
 pools:
   tier: long
@@ -130,7 +123,6 @@ adopt:
 upgrade_failure:
   tier: release
   binaries: [previous_kubernetes]
-  former_names: [reboot]
 
 versions:
   tier: release

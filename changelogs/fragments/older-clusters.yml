@@ -16,7 +16,8 @@ breaking_changes:
     To turn that off, set ``etcd_snapshot_schedule`` to ``none``.
   - >-
     Sandbox - every cluster gets the strict sandbox with the next ``site``, which restarts the units in its usual order and updates the nodes of pools.
-    First put a ``+`` before each command in your drop-ins that needs all rights. To keep the former units, set ``cluster_unit_sandbox`` to ``basic``.
+    First put a ``+`` before each command in your drop-ins that needs all rights. To keep the former sandbox, set ``cluster_unit_sandbox`` to ``basic``.
+    The units of a cluster that commit 4416c80f or an earlier one has built then still restart once.
   - >-
     API servers - in every cluster with stacked etcd, they prefer the member on their own host after the next ``site``. That needs the TCP ports 7379 and 7382
     on the loopback address of masters. To keep using all members in turn, set ``cluster_etcd_preference`` to ``none``.

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import difflib
 import hashlib
 import ipaddress
 import re
@@ -164,22 +165,10 @@ def is_path(text: str) -> bool:
     return PATH.fullmatch(text) is not None
 
 
-def compute_edit_distance(source: str, target: str) -> int:
-    """Count the insertions, deletions, replacements and swaps between two texts (Damerau-Levenshtein)."""
-    second_last_row: list[int] = []
-    last_row = list(range(len(target) + 1))
-    for i, source_letter in enumerate(source, start=1):
-        row = [i]
-        for j, target_letter in enumerate(target, start=1):
-            replacement_cost = 0 if source_letter == target_letter else 1
-            cost = min(last_row[j] + 1, row[j - 1] + 1, last_row[j - 1] + replacement_cost)
-            is_swap = i > 1 and j > 1 and source_letter == target[j - 2] and source[i - 2] == target_letter
-            if is_swap:
-                cost = min(cost, second_last_row[j - 2] + 1)
-            row.append(cost)
-        second_last_row = last_row
-        last_row = row
-    return last_row[-1]
+def count_edits(source: str, target: str) -> int:
+    """Count the letters of the longer text that the other lacks. One added, dropped, replaced or moved letter is one edit."""
+    blocks = difflib.SequenceMatcher(a=source, b=target).get_matching_blocks()
+    return max(len(source), len(target)) - sum(block.size for block in blocks)
 
 
 def find_closest_name(name: str, known: Iterable[str]) -> str:
@@ -198,5 +187,5 @@ def find_within_edits(name: str, known: Iterable[str], *, max_edits: int) -> str
     candidates = [candidate for candidate in known if abs(len(name) - len(candidate)) <= max_edits]
     if not candidates:
         return ""
-    edits, best = min((compute_edit_distance(name, candidate), candidate) for candidate in candidates)
+    edits, best = min((count_edits(name, candidate), candidate) for candidate in candidates)
     return best if edits <= max_edits else ""

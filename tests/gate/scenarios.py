@@ -51,7 +51,6 @@ class Scenario:
         untimed: it tolerates a busy machine, so the checks may run beside it.
         setup: directories whose tests prepare the cluster, so they also run before a single file. `fresh` always does.
         repeat_with: variables of make for a second run, in `make test-all`.
-        former_names: scenarios whose tests it has taken in.
     """
 
     name: str
@@ -61,7 +60,6 @@ class Scenario:
     untimed: bool = False
     setup: Sequence[str] = ()
     repeat_with: str = ""
-    former_names: Sequence[str] = ()
 
     def list_test_files(self) -> list[Path]:
         """Return the files that the steps `verify` run, in the order of the steps."""
@@ -100,10 +98,10 @@ def read_scenarios() -> list[Scenario]:
 
 
 def find_scenario(name: str) -> Scenario:
-    """Return the scenario that has or had this name."""
+    """Return the scenario that has this name."""
     scenarios = read_scenarios()
     for scenario in scenarios:
-        if name == scenario.name or name in scenario.former_names:
+        if name == scenario.name:
             return scenario
     choices = ", ".join(sorted(scenario.name for scenario in scenarios))
     raise ScenarioError(f"molecule/scenarios.yml has no scenario {name}. Add it there, or choose from: {choices}")
@@ -116,10 +114,7 @@ def select_scenarios(names: Sequence[str]) -> list[Scenario]:
         if name in TIERS:
             selected |= {scenario.name: scenario for scenario in read_scenarios() if scenario.tier == name}
             continue
-        scenario = find_scenario(name)
-        if scenario.name != name:
-            print(f"The tests of {name} are now part of the scenario {scenario.name}.", file=sys.stderr)
-        selected[scenario.name] = scenario
+        selected[name] = find_scenario(name)
     return list(selected.values())
 
 

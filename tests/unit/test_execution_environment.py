@@ -28,7 +28,6 @@ COMPUTED = {
     "_charts/_helm.py": ("helm",),
     "_bundle/_control.py": ("pip3",),
     "_bundle/_standalone.py": (),  # Python, and what it has installed
-    "_artifacts/_fork_safety.py": (),  # the Python of Ansible
     "_artifacts/_signatures.py": ("cosign", "gpgv"),
 }
 

@@ -76,13 +76,8 @@ def test_tiers_have_all_scenarios(capsys: pytest.CaptureFixture[str]) -> None:
     assert sorted(capsys.readouterr().out.split()) == sorted(scenario.id for scenario in SCENARIOS)
 
 
-def test_former_name_selects_its_successor_once(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
-) -> None:
-    successor = scenarios.Scenario("default", "long", former_names=["old"])
-    monkeypatch.setattr(scenarios, "read_scenarios", lambda: [successor])
-    assert scenarios.select_scenarios(["old", "long"]) == [successor]
-    assert "default" in capsys.readouterr().err
+def test_scenario_is_selected_once_by_name_and_tier() -> None:
+    assert scenarios.select_scenarios(["single", "gate"]) == scenarios.select_scenarios(["gate"])
 
 
 @pytest.mark.parametrize("name", ["test_single.py", "molecule/single/tests/test_single.py"])

@@ -51,7 +51,7 @@ WITHOUT_REMOTE = ("94307ed6", "679dc41d")
 WITH_OLDER_RUNC = ("679dc41d",)
 WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
 # With the same sandbox, their units differ from those of today only in what needs no restart.
-WITHOUT_RESTART = ("4416c80f", "2195d259", "ec3db900", "4b74339d")
+WITHOUT_RESTART = ("2195d259", "ec3db900", "4b74339d")
 # Their new clusters reserve resources, so status does not advise that.
 WITH_RESERVED_RESOURCES = ("2195d259", "ec3db900", "4b74339d")
 # Their rotations end with a backup, so their latest snapshot has the Secret `after`.

@@ -13,7 +13,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
     _crash_loops,
     _drift,
-    _former_units,
     _model,
     _observe,
     _override_plan,
@@ -65,7 +64,7 @@ class ComponentOnHost:
         self.started_at = 0.0
         self.restarted: dict[str, float] = {}
         self.facts = _observe.gather_facts(component, digests)
-        self._component = _former_units.keep_installed_files(component, self.facts.files)
+        self._component = component
         self.steps = _plan.plan(component, self.facts)
         self._refuse_overrides()
 

@@ -287,7 +287,7 @@ def find_overrides(name: str, written: Mapping[str, str], wanted: Mapping[str, s
 
 
 def list_dormant_drop_ins(recorded: Sequence[str]) -> list[str]:
-    """List the files that containerd ignores on a node of an earlier release. Other components have none."""
+    """List the files that containerd ignores on a node of formats 1 to 4. Other components have none."""
     config = _containerd_imports.CONFIG
     if config not in recorded or _containerd_imports.BINARIES in recorded:
         return []

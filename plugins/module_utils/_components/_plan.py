@@ -10,7 +10,6 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._former_units import keep_installed_files
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import (
     ABSENT,
     CRASH_LOOP,
@@ -66,7 +65,6 @@ def plan(component: Component, facts: ComponentFacts) -> list[ComponentStep]:
     """Return the steps from the observed state of a component to its definition; none if nothing differs."""
     if component.state == ABSENT:
         return _plan_absent(component, facts)
-    component = keep_installed_files(component, facts.files)
     steps = _plan_files(component, facts)
     digest = compute_inputs_digest(component, facts.files)
     inputs = build_inputs_file(component, digest)

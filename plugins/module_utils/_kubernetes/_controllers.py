@@ -9,11 +9,11 @@ Services, and is not replaced.
 
 from __future__ import annotations
 
-import calendar
 import contextlib
 import time
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _lease
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 LEASE = _lease.LEASES.path(name="kube-controller-manager", namespace="kube-system")
 POLL_SECONDS = 0.25
@@ -28,17 +28,13 @@ def await_leader(client: _client.Client) -> None:
     """
     with contextlib.suppress(_client.KubernetesError, KeyError, ValueError):
         first = client.request("GET", LEASE)["spec"]
-        age = max(0.0, time.time() - _parse_time(first["renewTime"]))
+        age = max(0.0, time.time() - parse_api_time(first["renewTime"]))
         deadline = time.monotonic() + 2 * first["leaseDurationSeconds"] + START_SECONDS - age
         current = first
         while time.monotonic() < deadline:
             if current != first:
-                seconds_as_leader = _parse_time(current["renewTime"]) - _parse_time(current["acquireTime"])
+                seconds_as_leader = parse_api_time(current["renewTime"]) - parse_api_time(current["acquireTime"])
                 if seconds_as_leader >= START_SECONDS:
                     return
             time.sleep(POLL_SECONDS)
             current = client.request("GET", LEASE)["spec"]
-
-
-def _parse_time(timestamp: str) -> int:
-    return calendar.timegm(time.strptime(timestamp[:19], "%Y-%m-%dT%H:%M:%S"))

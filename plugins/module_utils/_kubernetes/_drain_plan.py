@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness, _replicas
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 EVICT = "evict"
 LEAVE = "leave"
@@ -318,9 +319,7 @@ def find_last_deletion(pods: Sequence[Mapping[str, Any]]) -> Optional[float]:
         metadata = pod["metadata"]
         if not metadata.get("deletionTimestamp"):
             return None
-        times.append(
-            _replicas.parse_time(metadata["deletionTimestamp"]) - metadata.get("deletionGracePeriodSeconds", 0)
-        )
+        times.append(parse_api_time(metadata["deletionTimestamp"]) - metadata.get("deletionGracePeriodSeconds", 0))
     return max(times, default=None)
 
 

@@ -6,10 +6,11 @@
 from __future__ import annotations
 
 import dataclasses
-import datetime
 import math
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, Optional
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 
 @dataclasses.dataclass(frozen=True)
@@ -85,11 +86,7 @@ def _get_last_heartbeat(live: Mapping[str, Any], name: str) -> float:
 
     A kubelet reports it when it starts, and rarely after that.
     """
-    text = str(get_condition(live, name).get("lastHeartbeatTime") or "")
-    try:
-        return datetime.datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ").replace(tzinfo=datetime.timezone.utc).timestamp()
-    except ValueError:
-        return 0.0
+    return parse_api_time(get_condition(live, name).get("lastHeartbeatTime"))
 
 
 def find_condition_problem(live: Mapping[str, Any], name: str, *, since: float = 0, needs_network: bool = True) -> str:

@@ -22,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _volumes,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 WAIT = "wait"
 STOP = "stop"
@@ -180,7 +181,7 @@ class ReplicaGuard:
         """Return whether a pod came to a node despite the cordon of a drain. It ends when that node stops."""
         if not _placement.tolerates_cordon(pod) and not _placement.bypasses_scheduler(workload):
             return False
-        if _replicas.parse_time(pod["metadata"]["creationTimestamp"]) < int(self._since):
+        if parse_api_time(pod["metadata"]["creationTimestamp"]) < int(self._since):
             return False
         name = pod["spec"].get("nodeName")
         if not name or name in self._options:

@@ -5,15 +5,14 @@
 
 from __future__ import annotations
 
-import calendar
 import dataclasses
 import re
-import time
 from collections.abc import Collection, Iterable, Sequence
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 RESOURCES = {
     "Deployment": _client.DEPLOYMENTS,
@@ -125,7 +124,7 @@ def is_available(pod: KubernetesObject, workload: KubernetesObject, *, now: floa
     if not seconds:
         return True
     ready_since = _readiness.get_condition(pod, "Ready").get("lastTransitionTime")
-    return bool(ready_since and now >= parse_time(ready_since) + seconds)
+    return bool(ready_since and now >= parse_api_time(ready_since) + seconds)
 
 
 def is_unschedulable(pod: KubernetesObject) -> bool:
@@ -189,7 +188,7 @@ def _find_pod_obstacle(pod: KubernetesObject, *, now: float, unplaceable: Collec
     metadata = pod["metadata"]
     name = metadata["name"]
     if metadata.get("deletionTimestamp"):
-        is_broken = now > parse_time(metadata["deletionTimestamp"]) + BROKEN_SECONDS
+        is_broken = now > parse_api_time(metadata["deletionTimestamp"]) + BROKEN_SECONDS
         return Obstacle(f"its pod {name} does not terminate", is_final=True) if is_broken else None
     if is_ready(pod):
         return Obstacle(f"its new pod {name} ignores the cordon, and runs on a drained node", is_final=True)
@@ -201,11 +200,6 @@ def _find_pod_obstacle(pod: KubernetesObject, *, now: float, unplaceable: Collec
 
     condition = _readiness.get_condition(pod, "Ready") or scheduled
     changed = condition.get("lastTransitionTime") or metadata["creationTimestamp"]
-    if pod["spec"].get("nodeName") and now > parse_time(changed) + BROKEN_SECONDS:
+    if pod["spec"].get("nodeName") and now > parse_api_time(changed) + BROKEN_SECONDS:
         return Obstacle(f"its pod {name} has not been ready since {changed}", is_final=True)
     return None
-
-
-def parse_time(timestamp: str) -> int:
-    """Return a time of the API in seconds since the epoch."""
-    return calendar.timegm(time.strptime(timestamp, "%Y-%m-%dT%H:%M:%SZ"))

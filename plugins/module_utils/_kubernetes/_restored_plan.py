@@ -11,12 +11,11 @@ resource version is gone, and after a second one it lists again.
 
 from __future__ import annotations
 
-import calendar
-import time
 from collections.abc import Collection, Iterable, Sequence
 from typing import Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 CATCH_UP_SECONDS = 120
 """After so long, a program that was not restarted has listed again."""
@@ -74,4 +73,4 @@ def _drop_terminating(pods: Iterable[KubernetesObject]) -> list[KubernetesObject
 
 
 def _get_creation_time(pod: KubernetesObject) -> float:
-    return calendar.timegm(time.strptime(pod["metadata"]["creationTimestamp"], "%Y-%m-%dT%H:%M:%SZ"))
+    return parse_api_time(pod["metadata"]["creationTimestamp"])

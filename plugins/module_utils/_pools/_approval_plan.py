@@ -5,16 +5,15 @@
 
 from __future__ import annotations
 
-import calendar
 import dataclasses
 import ipaddress
 import json
-import time
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any, Optional
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model, _request
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 WORKER_LABEL = "node-role.kubernetes.io/worker"
 
@@ -147,17 +146,6 @@ def _build_node(claim: _request.NodeClaim, wanted: ApproverSettings) -> dict[str
     return _node_plan.apply_merge_patch(node, patch)
 
 
-def compute_age(stamp: str, *, now: float) -> float:
-    """Return the seconds since a timestamp of the API.
-
-    A node can report one that Python does not know, such as the year 0. That counts as infinitely old.
-    """
-    try:
-        return now - calendar.timegm(time.strptime(stamp, "%Y-%m-%dT%H:%M:%SZ"))
-    except ValueError:
-        return float("inf")
-
-
 def select_silent_nodes(nodes: Iterable[_model.Node], *, wanted: ApproverSettings, now: float) -> list[_model.Node]:
     """Select the Nodes of pools that have been silent for too long.
 
@@ -180,4 +168,4 @@ def _measure_silence(node: _model.Node, *, now: float) -> float:
     if ready["status"] != "Unknown":
         return 0
     silent_since = ready.get("lastTransitionTime") or node["metadata"]["creationTimestamp"]
-    return compute_age(silent_since, now=now)
+    return now - parse_api_time(silent_since)

@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _lease
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _approval_plan, _model, _request
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name, to_one_line
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 SETTINGS_PATH = _client.CONFIG_MAPS.path(name=_model.APPROVER_OBJECT, namespace=_model.NAMESPACE)
 REQUEST_QUERY = {"labelSelector": _request.POOL_LABEL}
@@ -99,7 +100,7 @@ class Approver:
             return False
         if not _is_decided(request):
             return True
-        return _approval_plan.compute_age(metadata["creationTimestamp"], now=time.time()) > KEEP_SECONDS
+        return time.time() - parse_api_time(metadata["creationTimestamp"]) > KEEP_SECONDS
 
     def _process(self, request: Request) -> None:
         if _is_decided(request):

@@ -13,9 +13,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._mode
     Symptom,
     attach_object,
     get_field,
-    parse_timestamp,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 LEASES = Listing(
     "/apis/coordination.k8s.io/v1", "leases", fields=f"metadata.namespace={_cluster_state.LEASE_NAMESPACE}"
@@ -37,7 +37,7 @@ def probe_leaders(context: ProbeContext) -> Iterator[Symptom]:
             if name != CLOUD_CONTROLLER and not context.limits:
                 yield Symptom(name, "its Lease does not exist", is_serious=True)
             continue
-        renewed_at = parse_timestamp(get_field(lease, "spec", "renewTime"))
+        renewed_at = parse_api_time(get_field(lease, "spec", "renewTime"))
         duration = get_field(lease, "spec", "leaseDurationSeconds") or 0
         if context.now - renewed_at <= duration + ELECTION_SECONDS:
             continue
@@ -54,7 +54,7 @@ def probe_aggregated_apis(context: ProbeContext) -> Iterator[Symptom]:
         available = _readiness.get_condition(api_service, "Available")
         if not get_field(api_service, "spec", "service") or available.get("status") != "False":
             continue
-        since = parse_timestamp(available.get("lastTransitionTime"))
+        since = parse_api_time(available.get("lastTransitionTime"))
         is_misconfigured = available.get("reason") in ("ServiceNotFound", "ServicePortError")
         is_serious = is_misconfigured or context.now - since > START_SECONDS
         cause = _readiness.explain_condition(available, absent="")

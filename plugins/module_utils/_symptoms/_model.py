@@ -10,11 +10,11 @@ master. Only the symptoms travel to the control node, which turns them into find
 from __future__ import annotations
 
 import dataclasses
-import datetime
 from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 # The names of the probes.
 CONDITIONS = "conditions"
@@ -126,18 +126,8 @@ class ProbeResult:
     limits: tuple[str, ...] = ()
 
 
-def parse_timestamp(timestamp: Any) -> float:
-    """Convert a timestamp of the API to seconds since the epoch. Return 0 if there is none."""
-    whole_seconds = str(timestamp)[:19]
-    try:
-        parsed = datetime.datetime.strptime(whole_seconds, "%Y-%m-%dT%H:%M:%S")
-    except ValueError:
-        return 0.0
-    return parsed.replace(tzinfo=datetime.timezone.utc).timestamp()
-
-
 def get_creation_time(obj: KubernetesObject) -> float:
-    return parse_timestamp(obj["metadata"].get("creationTimestamp"))
+    return parse_api_time(obj["metadata"].get("creationTimestamp"))
 
 
 def is_terminating(obj: KubernetesObject) -> bool:

@@ -13,9 +13,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._mo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
     Symptom,
     get_field,
-    parse_timestamp,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 CONDITION_TAINTS = {
     "node.kubernetes.io/disk-pressure": "DiskPressure",
@@ -54,7 +54,7 @@ def probe_conditions(context: ProbeContext) -> Iterator[Symptom]:
                     cause=_readiness.explain_condition(condition, absent=""),
                     is_serious=name in CONDITION_TAINTS.values(),
                     node=node["metadata"]["name"],
-                    since=parse_timestamp(condition.get("lastTransitionTime")),
+                    since=parse_api_time(condition.get("lastTransitionTime")),
                 )
 
 
@@ -73,6 +73,6 @@ def probe_taints(context: ProbeContext) -> Iterator[Symptom]:
                 cause = f"{CONDITION_TAINTS[key]} is over"
             else:
                 continue
-            since = max(parse_timestamp(condition.get("lastTransitionTime")), parse_timestamp(taint.get("timeAdded")))
+            since = max(parse_api_time(condition.get("lastTransitionTime")), parse_api_time(taint.get("timeAdded")))
             if context.now - since > SETTLE_SECONDS:
                 yield Symptom(key, cause, node=node["metadata"]["name"], since=since)

@@ -12,9 +12,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._mode
     Symptom,
     attach_object,
     get_field,
-    parse_timestamp,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 SIGNING_REQUESTS = Listing("/apis/certificates.k8s.io/v1", "certificatesigningrequests")
 
@@ -27,7 +27,7 @@ def probe_signing_requests(context: ProbeContext) -> Iterator[Symptom]:
     for request in context.list_objects(SIGNING_REQUESTS):
         approval = _readiness.get_condition(request, "Approved")
         is_answered = get_field(request, "status", "certificate") or _readiness.get_condition(request, "Failed")
-        approved_at = parse_timestamp(approval.get("lastTransitionTime"))
+        approved_at = parse_api_time(approval.get("lastTransitionTime"))
         if approval and not is_answered and context.now - approved_at > SIGNING_SECONDS:
             symptom = Symptom(request["metadata"]["name"], request["spec"]["signerName"], since=approved_at)
             yield attach_object(symptom, "certificatesigningrequest", request)

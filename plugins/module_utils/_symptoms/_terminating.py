@@ -14,9 +14,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._mode
     attach_object,
     format_name,
     get_field,
-    parse_timestamp,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 NAMESPACES = Listing("/api/v1", "namespaces", fields="status.phase=Terminating")
 PODS = Listing("/api/v1", "pods", metadata_only=True)
@@ -97,7 +97,7 @@ def _explain_namespace(namespace: KubernetesObject, *, seconds: float) -> str:
 
 
 def _get_deletion_time(obj: KubernetesObject) -> float:
-    return parse_timestamp(obj["metadata"].get("deletionTimestamp"))
+    return parse_api_time(obj["metadata"].get("deletionTimestamp"))
 
 
 def _select_overdue(context: ProbeContext, objects: Iterable[KubernetesObject]) -> list[KubernetesObject]:

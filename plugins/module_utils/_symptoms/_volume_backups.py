@@ -20,7 +20,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._mode
     get_creation_time,
     get_field,
     is_terminating,
-    parse_timestamp,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import (
     CLAIMS,
@@ -28,6 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._read
     Listing,
     ProbeContext,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 CLAIM_LABEL = "velero.io/pvc-uid"
 BACKUP_LABEL = "velero.io/backup-uid"
@@ -272,7 +272,7 @@ def _is_usable(backup: KubernetesObject) -> bool:
 
 def _get_start_time(obj: KubernetesObject) -> float:
     """A new cluster creates the objects of old backups again, so their creation time is only the last resort."""
-    return parse_timestamp(get_field(obj, "status", "startTimestamp")) or get_creation_time(obj)
+    return parse_api_time(get_field(obj, "status", "startTimestamp")) or get_creation_time(obj)
 
 
 def _get_label(obj: KubernetesObject, name: str) -> str:

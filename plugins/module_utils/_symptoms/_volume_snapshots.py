@@ -16,8 +16,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._mo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
     get_creation_time,
     get_field,
-    parse_timestamp,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 WITHOUT_DRIVER = ("hostPath", "local", "nfs")
 
@@ -51,7 +51,7 @@ def may_have_saved(backup: KubernetesObject, claim: KubernetesObject, volume: Ku
     has_other_snapshot = not any(name in sources for name in WITHOUT_DRIVER) and _count_other_snapshots(backup)
     if not has_csi_snapshot and not has_other_snapshot:
         return False
-    ended_at = parse_timestamp(get_field(backup, "status", "completionTimestamp"))
+    ended_at = parse_api_time(get_field(backup, "status", "completionTimestamp"))
     if ended_at and ended_at < get_creation_time(claim):
         return False
     namespace = claim["metadata"]["namespace"]

@@ -22,9 +22,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._mode
     get_creation_time,
     get_field,
     is_terminating,
-    parse_timestamp,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 UNSCHEDULED = Listing("/api/v1", "pods", fields="spec.nodeName=,status.phase=Pending", page=200)
 WITHOUT_ADDRESS = Listing(
@@ -79,10 +79,10 @@ def _summarize_events(context: ProbeContext, reason: str) -> dict[str, _EventSum
     """Return the Events with a reason, by the UID of their object."""
     summaries: dict[str, _EventSummary] = {}
     events = context.list_objects(_reader.select_events(reason))
-    for event in sorted(events, key=lambda event: parse_timestamp(event.get("lastTimestamp"))):
+    for event in sorted(events, key=lambda event: parse_api_time(event.get("lastTimestamp"))):
         uid = get_field(event, "involvedObject", "uid")
-        last_time = parse_timestamp(event.get("lastTimestamp"))
-        first_time = parse_timestamp(event.get("firstTimestamp")) or last_time
+        last_time = parse_api_time(event.get("lastTimestamp"))
+        first_time = parse_api_time(event.get("firstTimestamp")) or last_time
         if uid in summaries:
             first_time = min(first_time, summaries[uid].first_time)
         summaries[uid] = _EventSummary(first_time, last_time, event.get("message", ""))
@@ -100,7 +100,7 @@ def _check_deployments(context: ProbeContext) -> Iterator[Symptom]:
         subject = f"Deployment {format_name(deployment)}"
         failure = _readiness.get_condition(deployment, "ReplicaFailure")
         is_refused = failure.get("status") == "True" and failure.get("reason") == "FailedCreate"
-        failed_at = parse_timestamp(failure.get("lastTransitionTime"))
+        failed_at = parse_api_time(failure.get("lastTransitionTime"))
         created_at = get_creation_time(deployment)
         if is_refused and context.now - failed_at > CREATION_SECONDS:
             symptom = Symptom(subject, failure.get("message", ""), since=failed_at)
@@ -151,7 +151,7 @@ def probe_scheduling(context: ProbeContext) -> Iterator[Symptom]:
     unprocessed = []
     for pod in _list_active(context, UNSCHEDULED):
         scheduled = _readiness.get_condition(pod, "PodScheduled")
-        since = parse_timestamp(scheduled.get("lastTransitionTime")) or get_creation_time(pod)
+        since = parse_api_time(scheduled.get("lastTransitionTime")) or get_creation_time(pod)
         if context.now - since <= QUEUE_SECONDS:
             continue
         if not scheduled and pod["spec"].get("schedulerName") == "default-scheduler":
@@ -230,7 +230,7 @@ def probe_ended_pods(context: ProbeContext) -> Iterator[Symptom]:
             continue
         disruption = _readiness.get_condition(pod, "DisruptionTarget")
         cause = pod["status"].get("message") or disruption.get("message") or "kubelet has stopped it, as in a shutdown"
-        since = parse_timestamp(disruption.get("lastTransitionTime"))
+        since = parse_api_time(disruption.get("lastTransitionTime"))
         yield attach_object(Symptom(format_name(pod), cause.rstrip(". "), since=since), "pod", pod)
 
 

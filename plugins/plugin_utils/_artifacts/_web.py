@@ -19,6 +19,8 @@ import zlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from ansible.module_utils.urls import open_url
+
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _image
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import ResponseBody, redact_url
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
@@ -29,7 +31,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts impo
     _registry,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._cache import BLOCK_SIZE
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._fork_safety import open_url
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._pins import DownloadOrigin, Pin
 
 

@@ -10,7 +10,7 @@ import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import compute_edit_distance
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_within_edits
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _other_tools,
@@ -130,10 +130,7 @@ def find_intended_group(name: str) -> str:
         return ""
     if normalized in _other_tools.GROUPS:
         return _other_tools.GROUPS[normalized]
-    for group in GROUPS:
-        if abs(len(group) - len(normalized)) <= 1 and compute_edit_distance(normalized, group) <= 1:
-            return group
-    return ""
+    return find_within_edits(normalized, GROUPS, max_edits=1)
 
 
 def _check_membership(inventory: Inventory) -> Iterator[Problem]:

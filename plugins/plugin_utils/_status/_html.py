@@ -8,27 +8,20 @@ Every text is escaped, because it may come from a compromised host.
 
 from __future__ import annotations
 
-import html
+from markupsafe import Markup
 
 
-class Html(str):
-    """A text that is HTML already. Only this module creates it."""
-
-    __slots__ = ()
-
-
-def tag(name: str, *children: str, **attributes: object) -> Html:
-    """Build an element. Children are escaped, unless they are Html.
+def tag(name: str, *children: str, **attributes: object) -> Markup:
+    """Build an element. Children are escaped, unless they are Markup.
 
     In the names of attributes, write class_ for class and font_size for font-size.
     """
-    start_tag = name
+    start_tag = join(name)
     for key, value in attributes.items():
-        attribute = key.rstrip("_").replace("_", "-")
-        start_tag += f' {attribute}="{html.escape(str(value))}"'
-    return Html(f"<{start_tag}>{join(*children)}</{name}>")
+        start_tag += Markup(' {}="{}"').format(key.rstrip("_").replace("_", "-"), value)
+    return Markup("<{}>{}</{}>").format(start_tag, join(*children), name)
 
 
-def join(*children: str) -> Html:
+def join(*children: str) -> Markup:
     """Concatenate elements and texts. The texts are escaped."""
-    return Html("".join(child if isinstance(child, Html) else html.escape(child) for child in children))
+    return Markup().join(children)

@@ -11,10 +11,11 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import get_maintenance
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _maintenance
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._control_plane import describe_fault_tolerance
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts, parse_time
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     HOSTS,
     WARNING,
@@ -33,4 +34,4 @@ def check_maintenance(facts: ClusterFacts) -> Iterator[StatusFinding]:
         if node and node.ready and not node.cordoned:
             what += ", but its node takes pods. Take it out again before you switch it off, or bring it back"
         command = format_playbook(facts, "maintenance", option)
-        yield StatusFinding(WARNING, HOSTS, what, command, (name,), since=parse_time(since))
+        yield StatusFinding(WARNING, HOSTS, what, command, (name,), since=parse_api_time(since))

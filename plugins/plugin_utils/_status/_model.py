@@ -9,7 +9,6 @@ Values from hosts get here through _parse.py, which makes them safe to print and
 from __future__ import annotations
 
 import dataclasses
-import datetime
 import math
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
@@ -379,15 +378,6 @@ class ClusterFacts:
         That says nothing about their health.
         """
         return not self.api.is_ready and self.is_outdated([_finding.Kind.OTHER_AUTHORITIES])
-
-
-def parse_time(value: Any) -> float:
-    """Convert a time in UTC to seconds since the epoch. Return 0 if the text has another format."""
-    try:
-        parsed = datetime.datetime.strptime(str(value), "%Y-%m-%dT%H:%M:%SZ")
-    except ValueError:
-        return 0.0
-    return parsed.replace(tzinfo=datetime.timezone.utc).timestamp()
 
 
 def find_newest_snapshot_time(names: Iterable[Any]) -> float:

@@ -10,8 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from markupsafe import Markup
+
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _picture, _text
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._html import Html, tag
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._html import tag
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._report_types import (
     FindingEntry,
     MemberEntry,
@@ -76,7 +78,7 @@ def render_page(report: StatusReport) -> str:
     return f'<!DOCTYPE html>\n<html lang="en"><head>{HEAD}{title}</head>\n{body}</html>\n'
 
 
-def _render_header(report: StatusReport) -> Iterator[Html]:
+def _render_header(report: StatusReport) -> Iterator[Markup]:
     state = tag("span", report["state"].upper(), class_=report["state"])
     versions = ", ".join(report["versions"]) or "of unknown version"
     yield tag("h1", state, f" {report['cluster']}")
@@ -84,7 +86,7 @@ def _render_header(report: StatusReport) -> Iterator[Html]:
     yield tag("p", f"As of {_text.format_time(report['time'])}", class_="muted")
 
 
-def _render_summary(report: StatusReport) -> Iterator[Html]:
+def _render_summary(report: StatusReport) -> Iterator[Markup]:
     items = [_render_finding(report, finding) for finding in report["findings"]]
     if items:
         yield tag("ul", *items)
@@ -98,7 +100,7 @@ def _render_summary(report: StatusReport) -> Iterator[Html]:
         yield tag("p", f"Note: {note['what']}.")
 
 
-def _render_details(report: StatusReport) -> Iterator[Html]:
+def _render_details(report: StatusReport) -> Iterator[Markup]:
     yield tag("h2", "Hosts")
     yield tag("div", _picture.draw_cluster(report, width=PHONE_WIDTH), class_="phone")
     yield tag("div", _picture.draw_cluster(report, width=SCREEN_WIDTH), class_="screen")
@@ -112,7 +114,7 @@ def _render_details(report: StatusReport) -> Iterator[Html]:
     yield _render_table(("What", "When"), _build_date_rows(report))
 
 
-def _render_finding(report: StatusReport, finding: FindingEntry) -> Html:
+def _render_finding(report: StatusReport, finding: FindingEntry) -> Markup:
     symbol = _text.SYMBOLS[finding["state"]]
     return tag(
         "li",
@@ -147,11 +149,11 @@ def _build_date_rows(report: StatusReport) -> Iterator[tuple[str, ...]]:
         yield f"CA {name} expires", _text.format_time(expires)
 
 
-def _render_table(headings: Iterable[str], rows: Iterable[Iterable[str]]) -> Html:
+def _render_table(headings: Iterable[str], rows: Iterable[Iterable[str]]) -> Markup:
     body = [_render_row("td", row) for row in rows]
     return tag("table", _render_row("th", headings), *body)
 
 
-def _render_row(cell_tag: str, texts: Iterable[str]) -> Html:
+def _render_row(cell_tag: str, texts: Iterable[str]) -> Markup:
     cells = [tag(cell_tag, text) for text in texts]
     return tag("tr", *cells)

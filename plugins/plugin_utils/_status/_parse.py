@@ -25,6 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import IPTABLES_VARIANTS
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _outdated_pods
@@ -46,7 +47,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model 
     SystemWorkload,
     VxlanTunnel,
     find_newest_snapshot_time,
-    parse_time,
 )
 
 KEY_FILES = {
@@ -353,7 +353,7 @@ def _parse_node(entry: Mapping[str, Any]) -> NodeState:
     return NodeState(
         ready=entry.get("ready") is True,
         reason=sanitize_text(entry.get("reason")),
-        since=parse_time(entry.get("since")),
+        since=parse_api_time(entry.get("since")),
         version=sanitize_text(entry.get("version")).lstrip("v"),
         cordoned=bool(entry.get("cordoned")),
         waits_for_cloud=_cloud_plan.is_tainted(taints),

@@ -12,8 +12,10 @@ import math
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from markupsafe import Markup
+
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _text
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._html import Html, join, tag
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._html import join, tag
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._report_types import HostEntry, StatusReport
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import HEALTHY
 
@@ -35,11 +37,11 @@ The others are dots.
 class _Drawing(NamedTuple):
     """Elements of SVG and their height, which includes the gap below them."""
 
-    content: Html
+    content: Markup
     height: int
 
 
-def draw_cluster(report: StatusReport, *, width: int) -> Html:
+def draw_cluster(report: StatusReport, *, width: int) -> Markup:
     """Draw a box for each zone. The boxes are side by side if there is room, otherwise one below the other."""
     hosts_by_zone: dict[str, list[HostEntry]] = {}
     for host in sorted(report["hosts"], key=_rank_host):
@@ -72,7 +74,7 @@ def _rank_host(host: HostEntry) -> tuple[str, bool, bool]:
     return host["zone"], "etcd" not in host["roles"], "master" not in host["roles"]
 
 
-def _translate(x: int, y: int, *children: Html) -> Html:
+def _translate(x: int, y: int, *children: Markup) -> Markup:
     return tag("g", *children, transform=f"translate({x} {y})")
 
 
@@ -117,13 +119,13 @@ def _draw_dots(hosts: Sequence[HostEntry], *, width: int, top: int) -> _Drawing:
     return _Drawing(join(*dots), rows * spacing + GAP)
 
 
-def _draw_dot(host: HostEntry, *, x: int, y: int) -> Html:
+def _draw_dot(host: HostEntry, *, x: int, y: int) -> Markup:
     return tag(
         "rect", tag("title", host["name"]), class_=host["state"], x=x, y=y, width=DOT_SIZE, height=DOT_SIZE, rx=2
     )
 
 
-def _draw_tile(host: HostEntry, *, width: int) -> Sequence[Html]:
+def _draw_tile(host: HostEntry, *, width: int) -> Sequence[Markup]:
     name = host["name"]
     shown = name if len(name) <= MAX_NAME_LENGTH else f"{name[: MAX_NAME_LENGTH - 1]}…"
     mark = "" if host["state"] == HEALTHY else _text.SYMBOLS[host["state"]]

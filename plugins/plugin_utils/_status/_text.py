@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _timers
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _terms,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import parse_time
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._report_types import FindingEntry, StatusReport
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     BROKEN,
@@ -52,7 +52,7 @@ def format_size(report: StatusReport) -> str:
 
 def format_duration(report: StatusReport, since: str | None) -> str:
     """Return how long a problem had lasted at the time of the report. Empty if unknown or less than a minute."""
-    seconds = parse_time(report["time"]) - parse_time(since) if since else 0.0
+    seconds = parse_api_time(report["time"]) - parse_api_time(since) if since else 0.0
     if seconds < 60:
         return ""
     if seconds < 2 * 3600:

@@ -16,7 +16,6 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
-    _former_units,
     _model,
     _observe,
     _timer_plan,
@@ -292,7 +291,6 @@ class Machine:
     def _install(self, component: _model.Component) -> None:
         """Write the files of a component, and start its unit."""
         files = self.state["files"]
-        component = _former_units.keep_installed_files(component, files)
         self._remove(component.name, keep=() if component.state == _model.ABSENT else component.paths())
         if component.state == _model.ABSENT:
             return

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import dataclasses
 import hashlib
 import json
 import os
-import re
 import subprocess
 import sys
 from pathlib import Path
@@ -91,24 +89,11 @@ def contents(component: _model.Component) -> dict[str, str]:
     return {file.path: file.content for file in component.files}
 
 
-def keep_config(component: _model.Component, *, imports: str) -> _model.Component:
-    """The component for a host whose configuration has this line of imports."""
-    path = _containerd_imports.CONFIG
-    installed = _model.File(path, re.sub(r"imports = .*\n", imports, contents(component)[path]))
-    files: Any = {path: {"digest": installed.digest}}
-    return _containerd_imports.keep_installed_config(component, files)
-
-
 def test_default_settings_do_not_restart_containerd(components: dict[str, Components]) -> None:
     """If you change this digest, the next run restarts containerd on all nodes of all clusters. Then say so in the changelog."""
     found = components["defaults"]
-    # A node of a release keeps these lines: see _former_units.py.
-    unit = found["containerd"].unit.replace(
-        "\n\n[Service]", "\nStartLimitIntervalSec=60\nStartLimitBurst=20\n\n[Service]"
-    )
-    former = keep_config(found["containerd"], imports="")
-    inputs = _model.compute_inputs_digest(dataclasses.replace(former, unit=unit), {})
-    assert inputs == "0ae9cbcea95fb27ea10cdf5c381ea46ba1a30efcd69c32223b3ae26946c87db0"
+    inputs = _model.compute_inputs_digest(found["containerd"], {})
+    assert inputs == "791e692caa982fe3ad4d39c28bbf8e16abc03442e74466d517d14f137be24e03"
     assert found["container-images"].state == "absent"
 
 
@@ -179,14 +164,6 @@ def test_common_settings_are_in_the_configuration(components: dict[str, Componen
     assert "/usr/bin/kata" in config
     assert "logins." in config
     assert [file.path for file in found.files if "secret word" in file.content and not file.secret] == []
-
-
-def test_only_an_intact_former_configuration_is_kept(components: dict[str, Components]) -> None:
-    wanted = components["containerd with common settings"]["containerd"]
-    kept = contents(keep_config(wanted, imports='imports = ["/etc/containerd/logins.toml"]\n'))
-    assert tomllib.loads(kept[_containerd_imports.CONFIG])["imports"] == ["/etc/containerd/logins.toml"]
-    assert _containerd_imports.BINARIES not in kept
-    assert keep_config(wanted, imports="") == wanted
 
 
 def test_own_imports_stay_as_they_are(components: dict[str, Components]) -> None:

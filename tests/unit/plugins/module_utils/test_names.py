@@ -160,7 +160,7 @@ def test_label(key: str, value: str, valid: bool) -> None:
     ],
 )
 def test_distance(one: str, other: str, steps: int) -> None:
-    assert {_names.compute_edit_distance(*pair) for pair in ((one, other), (other, one))} == {steps}
+    assert {_names.count_edits(*pair) for pair in ((one, other), (other, one))} == {steps}
 
 
 @pytest.mark.parametrize(

@@ -517,14 +517,3 @@ def test_unit_in_a_crash_loop_is_started_and_can_be_stopped():
     facts = with_unit(up_to_date(), active=_model.CRASH_LOOP, process=False, inputs="")
     assert planned_steps(WEB, facts) == ["start web.service"]
     assert "stop web.service" in planned_steps(dataclasses.replace(WEB, state=_model.STOPPED), facts)
-
-
-def test_start_limit_of_a_release_goes_only_with_another_change():
-    unit = "[Unit]\nDescription=web\n{}\n[Service]\nExecStart=/bin/web\n"
-    facts = up_to_date(Component("web", unit.format("StartLimitIntervalSec=60\nStartLimitBurst=20\n")))
-    protected = Component("web", unit.format(""), files=(File(WEB.protection_path, "[Unit]\n", restart=False),))
-    assert planned_steps(protected, facts) == [f"write {WEB.protection_path}"]
-    assert "restart web.service" in planned_steps(
-        dataclasses.replace(protected, unit=protected.unit + "Nice=1\n"), facts
-    )
-    assert "restart web.service" in planned_steps(dataclasses.replace(protected, files=()), facts)

@@ -11,7 +11,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _cluster_dns, _pod_dns, _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import parse_timestamp
+from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 SERVICES = [
     {
@@ -82,7 +82,7 @@ def test_each_server_is_asked_for_the_newest_service(servers, expected, policies
         source.connect().__enter__().get.return_value = {"spec": SPEC}
         found = list(
             _cluster_dns.probe_dns(
-                _reader.ProbeContext(source, parse_timestamp("2027-01-15T08:00:00Z"), "cluster.local", [])
+                _reader.ProbeContext(source, parse_api_time("2027-01-15T08:00:00Z"), "cluster.local", [])
             )
         )
     assert [(one.subject, one.is_serious) for one in found] == [
