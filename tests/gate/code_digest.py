@@ -163,8 +163,9 @@ def _to_plain_data(node: Any) -> Any:
         return ["JoinedStr", _flatten_f_string(node)]
     if not isinstance(node, ast.AST):
         return node
-    # Newer versions add fields, which are empty in code for older ones.
+    # Newer versions add fields, which are empty in code for older ones. Only is_lazy of an import is 0.
     fields = {name: _to_plain_data(value) for name, value in ast.iter_fields(node) if value not in (None, [])}
+    fields.pop("is_lazy", None)
     return [type(node).__name__, fields]
 
 

@@ -223,7 +223,7 @@ def _read_mapping(value: Any, spec: Spec, place: str) -> dict[str, Any]:
 def _read_entries(given: Mapping[str, Any], spec: Spec, place: str) -> dict[str, Any]:
     if spec["entries"]["type"] == "dict":
         # Without its entry, an add-on or a pool would be deleted.
-        entries = {name: {} if is_empty(item) else item for name, item in given.items()}
+        entries: dict[str, Any] = {name: {} if is_empty(item) else item for name, item in given.items()}
     else:
         entries = {name: item for name, item in given.items() if not is_empty(item)}
     parts = [(item, spec["entries"], f"{place}.{show_name(name)}") for name, item in entries.items()]
