@@ -11,8 +11,9 @@ import zoneinfo
 
 FORMS = 'a time in quotes, such as "04:00" or "2027-03-01T04:00+01:00",'
 
+# Since Python 3.14, fromisoformat takes 24:00 for the beginning of the same day.
 _TIME = re.compile(
-    r"(?:(?P<date>\d{4}-\d\d-\d\d)[T ])?(?P<hour>\d\d?)(?P<rest>:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?)",
+    r"(?:(?P<date>\d{4}-\d\d-\d\d)[T ])?(?P<hour>[01]?\d|2[0-3])(?P<rest>:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?)",
     re.ASCII,
 )
 

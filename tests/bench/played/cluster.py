@@ -18,6 +18,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
 from tests.bench.played.host import Host
 from tests.bench.played.machine import CHECK, KEY
@@ -153,9 +154,8 @@ class Cluster:
                     subject = _x509.Subject(
                         **{field.name: one[field.name] for field in dataclasses.fields(_x509.Subject)}
                     )
-                    one["content"] = store.sign(
-                        one["authority"], subject, public_key=KEY.public_key(), life=datetime.timedelta(one["days"])
-                    )
+                    life = datetime.timedelta(one["days"] or _pki_model.MAX_DAYS)
+                    one["content"] = store.sign(one["authority"], subject, public_key=KEY.public_key(), life=life)
                 getattr(host, module)(arguments)
             host.state["node"] = json.loads(node.replace(first, host.name))
             host.save()

@@ -42,7 +42,7 @@ FILES = {
 PACKAGES = (("kubernetes", KUBERNETES), ("etcd", NEWER), ("etcd", OLDER), ("coredns", "1.15.0"))
 
 GO = """#!/bin/sh
-[ "$1" = env ] && echo go1.26.0 && exit
+[ "$1" = env ] && echo go1.27.0 && exit
 while [ "$1" != -o ]; do shift; done
 mkdir -p "$2"
 folder=$2

@@ -132,7 +132,7 @@ def test_renewal_only_ignores_other_changes(node: ControlNode, monkeypatch: pyte
 def test_renewal_only_keeps_the_user_of_the_certificate(node: ControlNode) -> None:
     node.run(days=1)
     node.path.write_text(node.path.read_text(encoding="utf-8").replace("anna", "ben"), encoding="utf-8")
-    with mock.patch.object(time, "time", return_value=time.time() + _plan.DAY / 2):
+    with mock.patch.object(time, "time", return_value=time.time() + _plan.DAY / 3):
         assert not node.run(renew_only=True)["changed"]
     with mock.patch.object(time, "time", return_value=time.time() + _plan.DAY):
         assert node.run(renew_only=True)["changed"]

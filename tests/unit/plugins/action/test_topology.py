@@ -545,7 +545,7 @@ def showing(values: dict[str, str], *, roles: list[str]) -> str:
         "hosts": "masters:workers",
         "gather_facts": False,
         "vars_files": files,
-        "tasks": [*loads, {"debug": {"msg": shown}}],
+        "tasks": [*loads, {"debug": {"msg": shown}, "vars": {"ansible_facts": {"host_observation": {}}}}],
     }
     return yaml.safe_dump([yaml.safe_load(CHECK)[0], play], width=10**6)
 
