@@ -111,8 +111,10 @@ def status(built: Built, inventory: Path) -> tuple[Run, dict[str, Any]]:
 
 
 def assert_healthy(built: Built, inventory: Path) -> None:
+    """The cluster keeps the versions of its release, and upgrade has fixes for these. Nothing else may be found."""
     run, report = status(built, inventory)
-    assert (report["state"], report["findings"]) == ("healthy", []), run.last_lines
+    found = {(finding["check"], finding["state"]) for finding in report["findings"]}
+    assert found == {("vulnerabilities", "warning")}, run.last_lines
 
 
 def assert_restored(built: Built, snapshot: Path | str, *, inventory: Path, etcdctl: Callable[..., str]) -> None:
