@@ -29,16 +29,16 @@ def plan_take_out(
     """Plan the steps that come before a reboot. A host that does not answer is only cordoned and recorded."""
     host = plan.cluster.playbook.takes_out
     _require_host_in_use(topology, host)
-    if host not in observations:
-        return dataclasses.replace(plan, maintenance=_model.Maintenance(record_out=plan.survey.hosts[:1]))
-
     member = [host] if host in topology["etcd"] else []
     master = [host] if host in topology["masters"] else []
     node = [host] if host in topology["nodes"] else []
     if problem := _maintenance_guards.check_stop(
         topology, out=plan.cluster.in_maintenance, members=member, masters=master
     ):
-        raise MaintenanceError(problem)
+        advice = "" if host in observations else f"{host} does not answer, so keep the host that is out switched on. "
+        raise MaintenanceError(advice + problem)
+    if host not in observations:
+        return dataclasses.replace(plan, maintenance=_model.Maintenance(record_out=plan.survey.hosts[:1]))
 
     step = RolloutStep(REBOOT_HOSTS, 0, host, {"host": "take out"}, drained=drain and bool(node))
     is_out = host in get_maintenance(topology)

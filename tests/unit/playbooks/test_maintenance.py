@@ -191,6 +191,17 @@ def test_preview_changes_nothing_and_allows_nothing(built: Cluster, without_m1: 
 
 
 @long
+def test_dead_master_is_not_taken_out_while_another_is_out(without_m1: Cluster, tmp_path: Path) -> None:
+    cluster = without_m1.copy(tmp_path)
+    cluster.change("m2", dead=True)
+    run = take_out(cluster, "m2")
+    assert (run.code, "keep the host that is out switched on" in run.output) == (4, True), run.output[-3000:]
+    assert read_out(cluster) == ["m1"]
+    status = cluster.playbook("status")
+    assert (status.code != 0, "must stay on" in status.output) == (True, True), status.output[-3000:]
+
+
+@long
 def test_master_is_not_taken_out_while_another_is_down(built: Cluster, tmp_path: Path) -> None:
     cluster = built.copy(tmp_path)
     cluster.change("m2", dead=True)

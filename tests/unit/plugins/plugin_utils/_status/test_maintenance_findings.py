@@ -37,3 +37,9 @@ def test_another_host_is_still_broken():
     nodes = {**OFF["nodes"], "w1": {"ready": False}}
     findings = run_checks(**{**OFF, "nodes": nodes}, hosts={"w1": UNREACHABLE})
     assert [(finding.state, finding.hosts) for finding in findings] == [("broken", ("w1",)), ("warning", ("m2",))]
+
+
+def test_member_that_is_out_must_stay_on_while_another_is_down():
+    findings = run_checks(members={"m3": {"healthy": False}})
+    [finding] = [one for one in findings if one.hosts == ("m2",)]
+    assert (finding.state, "must stay on" in finding.what) == ("broken", True)
