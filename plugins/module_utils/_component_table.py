@@ -710,7 +710,7 @@ def get_addon_packages() -> dict[str, str]:
 def find_name_conflicts(extra: Mapping[str, Any]) -> list[str]:
     """List the packages of the user in C(artifacts_extra) that are named like one of an add-on.
 
-    Earlier releases left these names free.
+    Formats 1 to 3 left these names free.
     """
     names = []
     for name in get_addon_packages():

@@ -58,7 +58,7 @@ def keep_chained_plugins(file: _model.File, *, installed: str, record: Mapping[s
     installed_types = _list_types(installed)
     if not wanted_types or not installed_types:
         return file
-    # Earlier releases did not record their plugins. No agent writes their layout.
+    # Formats 1 to 4 did not record their plugins. No agent writes their layout.
     if not record and installed == json.dumps(json.loads(installed), indent=4, sort_keys=True):
         return file
     own_types = record["plugins"] if record else wanted_types

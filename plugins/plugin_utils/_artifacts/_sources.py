@@ -243,7 +243,7 @@ class ArtifactResolver:
         return pinned, problems
 
     def _find_truncated_downloads(self, wanted: Sequence[Artifact]) -> Iterator[str]:
-        """Yield an error for each truncated download that an earlier version of the collection cached and pinned."""
+        """Yield an error for each truncated download that formats 1 to 4 have cached and pinned."""
         for artifact in wanted:
             path = self._get_cache_path(artifact)
             pin = self._pins.get_locked_pin(artifact)

@@ -99,7 +99,7 @@ def list_version_sets(topology: Topology, further: Sequence[str], *, pinned: Col
 
 
 def _infer_running_versions(topology: Topology, pinned: Collection[str]) -> dict[str, str]:
-    """Read from the checksum file which defaults an older release has installed. It kept no record of them."""
+    """Read from the checksum file which defaults formats 1 to 3 have installed. They kept no record of them."""
     minor_version = _version.parse(topology["versions"]["kubernetes"]).minor_version
     candidates = list(_versions.LEGACY_DEFAULTS.get(minor_version, {}).items())
     for package, version in _versions.infer_from_checksums(pinned).items():

@@ -53,19 +53,19 @@ class ScaleRecord:
             exceed a lower quota.
         without_pools: likewise, for the nodes of the inventory alone.
         pod_network: the default of cluster_pod_network that the cluster was built with; empty for that of the role.
-        merged_eviction: whether a partial evictionHard keeps the other thresholds. Older clusters could begin to evict.
+        merged_eviction: whether a partial evictionHard keeps the other thresholds. Formats 1 to 4 could begin to evict.
         nftables: whether kube-proxy has this mode by default. It serves NodePorts on fewer addresses.
-        flannel_nftables: likewise for flannel and hostPorts. Older clusters may have rules of iptables that rely on
+        flannel_nftables: likewise for flannel and hostPorts. Formats 1 to 3 may have rules of iptables that rely on
             theirs.
         policies: whether NetworkPolicies are enforced by default. A running cluster gets this while it has none.
-        pool_checks: whether an unfit machine of a pool is refused. Those of older clusters only warn, because their
+        pool_checks: whether an unfit machine of a pool is refused. Those of formats 1 to 3 only warn, because their
             pods would have nowhere to go when a cloud replaces a machine.
-        node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of older clusters
+        node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of formats 1 to 4
             may not fit then.
         dns_port: the port of CoreDNS that the cluster was built with. Its NetworkPolicies may name it.
-        label: what tells a cluster with the default cluster_name from others. It is empty for older clusters, because
+        label: what tells a cluster with the default cluster_name from others. It is empty for formats 1 to 5, because
             scripts and queries may use the names that these have.
-        is_copy: whether it is a copy of another cluster, and so isolated by default. Older copies lack the entry.
+        is_copy: whether it is a copy of another cluster, and so isolated by default. Formats 1 to 7 lack it.
     """
 
     size: int = _size_table.SIZES[0]

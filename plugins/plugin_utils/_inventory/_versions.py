@@ -28,7 +28,7 @@ LINE = re.compile(r"(\w+) v?(\S+)")
 KUBERNETES = "kubernetes"
 ETCD = "etcd"
 TRIAL = "kubernetes_trial"
-"""The line of a trial in the record. Earlier releases take it for an unknown package, and keep it."""
+"""The line of a trial in the record. Format 4 takes it for an unknown package, and keeps it."""
 
 # The states of a trial. Its line stays after the end, because a merge of two records could bring a deleted line back.
 RUNNING = "running"
@@ -65,7 +65,7 @@ LEGACY_DEFAULTS: Mapping[str, Mapping[str, str]] = {
     "1.36": {KUBERNETES: "1.36.4", ETCD: "3.6.16", "coredns": "1.14.7", "crio": "1.36.7", **_LEGACY_COMMON},
     "1.37": {KUBERNETES: "1.37.1", ETCD: "3.7.3", "coredns": "1.15.0", "crio": "1.37.2", **_LEGACY_COMMON},
 }
-"""The defaults of the last release that wrote no record. They never change."""
+"""The defaults of format 3, the last one that wrote no record. They never change."""
 
 
 @dataclasses.dataclass(frozen=True)

@@ -89,7 +89,7 @@ def parse_record(observation: Observation) -> PoolSecretsRecord:
     try:
         contents = observation.get("contents") or {}
         text = contents.get(RECORD) or ""
-        # Earlier releases have written single quotes with ansible-core 2.18.
+        # Formats up to 5 have written single quotes with ansible-core 2.18.
         stored = json.loads(text.replace("'", '"'))
         versions = {name: int(version) for name, version in stored["token_versions"].items() if is_label(name)}
         return {

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._mod
 )
 
 SURVEYED_PACKAGES = ("containerd", "coredns", "etcd")
-"""Earlier releases of adopt_survey wrote their versions into cluster_versions."""
+"""In format 4, adopt_survey wrote their versions into cluster_versions."""
 
 
 def check_pinned_versions(facts: PreflightFacts) -> Iterator[PreflightFinding]:

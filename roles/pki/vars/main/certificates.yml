@@ -162,7 +162,7 @@ __pki_certificates:
       common_name: "flannel-{{ __pki_self.name }}"
       usages: [client]
 
-# Paths that released versions have used. If you change a path above, add the old one here.
+# Paths that hosts of formats 1 and 2 may have. If you change a path above, add the old one here.
 __pki_former_paths:
   - /etc/kubernetes/kube-proxy/client.crt
   - /etc/kubernetes/flanneld/etcd-client.crt
