@@ -115,6 +115,8 @@ ARGUMENT_SPEC: dict[str, Any] = {
         "choices": ["adopt", "change", "report", "reset", "restore", "upkeep", "use"],
         "default": "change",
     },
+    "snapshot_directory": {"type": "path", "default": ""},
+    "start_empty": {"type": "bool", "default": False},
 }
 
 MAX_FILE_BYTES = 2**20

@@ -10,8 +10,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 cache=$HOME/.ansible/test/cache
 mkdir -p "$cache"
 for version in 24.2 25.2; do
-    script=$cache/get_pip_${version/./_}.py
-    [ -e "$script" ] || sed "s/@VERSION@/$version/" "$here/get_pip.py.in" >"$script"
+    sed -e "s/@VERSION@/$version/" -e "s|@SSL_CERT_FILE@|${SSL_CERT_FILE:-}|" "$here/get_pip.py.in" >"$cache/get_pip_${version/./_}.py"
 done
 
 # Remove pyenv's shims from PATH. They exist for Python versions that are not installed.
@@ -23,7 +22,7 @@ cd "$copy"
 if [ "$1" = sanity ] && [[ " $* " != *" --test"* && " $* " != *" --skip-test=pylint "* ]] && [[ $(ansible-test --version) == *" 2.22."* ]]; then
     ansible-test "$@" --skip-test pylint
     environment=$("$here/ansible_environment.sh" 2.21)
-    # With the newest Python that 2.21 knows. The pip in an older one may not trust the CAs of this machine, which a mirror of PyPI can need.
+    # With the newest Python that 2.21 knows.
     python=$(awk '/^2\.21\./ { print $NF }' "$here/ansible_versions.txt")
     PATH=$environment/bin:$PATH exec ansible-test "$@" --test pylint --python "$python"
 fi

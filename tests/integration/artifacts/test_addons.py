@@ -106,9 +106,10 @@ class TestDockerHub:
 
 @pytest.mark.usefixtures("servers")
 def test_pin_covers_the_addons_that_are_on(checkout):
-    checkout.set(
-        **{**NEW, "cluster_versions": {**NEW["cluster_versions"], "busybox": "1.99.0"}}, cluster_network="none"
-    )
+    # The collection has the checksums of these versions, so pin does not ask for them.
+    known = {"etcd": "3.7.4", "containerd": "2.4.2", "runc": "1.5.3", "metrics_server": "0.9.1"}
+    versions = {**NEW["cluster_versions"], **known, "busybox": "1.99.0"}
+    checkout.set(**{**NEW, "cluster_versions": versions}, cluster_network="none")
     code, output = checkout.pin()
     assert code == 0, output
     assert checkout.pins() == {KEY: sha256(DEFINITIONS), "traefik/3.7.99/registry/manifest": sha256(MANIFEST)}

@@ -301,7 +301,7 @@ def test_official_files(site: Site, upstream: Upstream) -> None:
     shutil.rmtree(site.folder / "cache")
     output = site.run()
     assert counts(output, "etcd1")["changed"] == 0
-    assert executions(output) == [0]
+    assert executions(output) == [0, 0]
     assert upstream.requests == [], "files were requested although the host has them"
 
     path.write_bytes(b"altered")
