@@ -4,7 +4,7 @@
 # Manual: docs/adopt.md#adopt-the-cluster
 - name: Check the inventory, take the run lock, and read the records
   import_playbook: stages/begin.yml
-  vars: {__cluster_observes: inventory, __cluster_installs: true, __cluster_purpose: adopt}
+  vars: {__cluster_observes: inventory, __cluster_installs: true, __cluster_purpose: adopt, __cluster_refuses: ineffective}
 
 - name: Plan the adoption
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.hosts') }}"

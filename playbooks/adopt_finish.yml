@@ -8,6 +8,7 @@
   vars:
     __cluster_installs: true
     __cluster_manifests: true
+    __cluster_refuses: ineffective
     __cluster_needs: masters
     __cluster_needs_all_nodes: true
     __cluster_playbook: {manages_addons: true}

@@ -21,6 +21,7 @@
   import_playbook: stages/observe.yml
   vars:
     __cluster_installs: "{{ maintenance_bring_back | default('') | string | length > 0 }}"
+    __cluster_refuses: "{{ 'no_start' if maintenance_bring_back | default('') | string else 'unusable' }}"
     __cluster_playbook:
       takes_out: "{{ maintenance_take_out | default('') | string }}"
       brings_back: "{{ maintenance_bring_back | default('') | string }}"

@@ -15,6 +15,7 @@
         tasks_from: check
       vars:
         __cluster_manifests: false
+        __cluster_refuses: unusable
         # As in playbooks that observe, the limit must have a host, and addresses may be unknown.
         __cluster_observes: hosts
 

@@ -20,6 +20,7 @@
   import_playbook: stages/observe.yml
   vars:
     __cluster_manifests: true
+    __cluster_refuses: no_start
     # The members that stay remain as they are.
     __cluster_playbook: {keeps_etcd: true}
     __cluster_expelled: >-

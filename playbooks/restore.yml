@@ -10,6 +10,7 @@
   vars:
     __cluster_restores: true
     __cluster_manifests: true
+    __cluster_refuses: no_start
     __cluster_playbook: {replaces_etcd: true, ignores_maintenance: true}
 
 - name: Read the state and the data of etcd

@@ -6,6 +6,7 @@
   vars:
     __cluster_installs: true
     __cluster_manifests: true
+    __cluster_refuses: ineffective
     __cluster_playbook: {name: site, leaves_out: true, manages_addons: true, renews_pods: true, tests_canaries: true}
 - name: Begin the preview, if there are plan files
   import_playbook: stages/begin_preview.yml

@@ -9,6 +9,7 @@
   vars:
     __cluster_installs: true
     __cluster_manifests: true
+    __cluster_refuses: ineffective
     __cluster_playbook:
       {name: upgrade, leaves_out: true, manages_addons: true, renews_pods: true, tests_canaries: true, drains: true, upgrades: true, fits_window: true}
 - name: Check the window, if the run has one

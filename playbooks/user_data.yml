@@ -8,6 +8,7 @@
   vars:
     __cluster_lock: false
     __cluster_needs: masters
+    __cluster_refuses: ineffective
 
 - name: Write the user data
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"

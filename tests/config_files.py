@@ -9,6 +9,14 @@ def _audit(**rule):
     return "audit-policy", {**POLICY, "rules": [{"level": "None", **rule}]}
 
 
+def _oidc(*, issuer=None, **mappings):
+    authenticator = {
+        "issuer": {"url": "https://127.0.0.1:9", "audiences": ["kubectl"], **(issuer or {})},
+        "claimMappings": {"username": {"claim": "sub", "prefix": ""}, **mappings},
+    }
+    return "authentication", {"jwt": [authenticator]}
+
+
 REFUSED = [
     ("audit-policy", {**POLICY, "apiVersion": "audit.k8s.io/v1beta1"}),
     ("audit-policy", {"rules": POLICY["rules"]}),
@@ -22,6 +30,17 @@ REFUSED = [
     _audit(resources=[{"group": "apps/v1"}]),
     _audit(resources=[{"resourceNames": ["web"]}]),
     ("authentication", {"apiVersion": "apiserver.k8s.io/v1"}),
+    ("authentication", {"jwt": _oidc()[1]["jwt"] * 2}),
+    _oidc(issuer={"url": "http://127.0.0.1:9"}),
+    _oidc(issuer={"discoveryURL": "https://127.0.0.1:9/"}),
+    _oidc(issuer={"certificateAuthority": "/etc/ssl/login.crt"}),
+    _oidc(issuer={"audiences": []}),
+    _oidc(issuer={"audiences": ["kubectl", "dashboard"]}),
+    _oidc(issuer={"audienceMatchPolicy": "Any"}),
+    _oidc(username={}),
+    _oidc(groups={"claim": "groups"}),
+    _oidc(groups={"expression": "claims.roles", "prefix": "a:"}),
+    _oidc(uid={"claim": "sub", "expression": "claims.sub"}),
     ("PodSecurity", {"defaults": {"enforce": "Restricted"}}),
     ("PodSecurity", {"defaults": {"enforce-version": "1.36"}}),
     ("EventRateLimit", {"limits": []}),
@@ -34,6 +53,11 @@ ACCEPTED = [
         {"apiVersion": POLICY["apiVersion"], "rules": [{"level": "None", "nonResourceURLs": ["*", "/a*"]}]},
     ),
     ("authentication", {"apiVersion": "apiserver.config.k8s.io/v1beta1"}),
+    _oidc(
+        issuer={"audiences": ["kubectl", "dashboard"], "audienceMatchPolicy": "MatchAny"},
+        groups={"expression": "claims.roles"},
+        uid={"claim": "sub"},
+    ),
     (
         "PodSecurity",
         {"apiVersion": "pod-security.admission.config.k8s.io/v1beta1", "defaults": {"warn-version": "v1.30"}},

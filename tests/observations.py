@@ -13,6 +13,7 @@ from tests import certificates
 EXPECTS = {
     "modules": [],
     "programs_directory": "/opt/quorate",
+    "data_directories": {},
     "moved_ports": [],
     "moved_metrics": {},
     "own_resolver": False,

@@ -12,6 +12,8 @@
     __cluster_updates_records: true
     # True in playbooks with the stage finish. The others, such as heal, work without the manifests and their vault password.
     __cluster_manifests: false
+    # A wrong setting must not keep a run from saving or repairing the cluster.
+    __cluster_refuses: unusable
   tasks:
     - name: Check the inventory, take the run lock, read the cluster records, and ask the masters
       ansible.builtin.import_role:

@@ -12,4 +12,5 @@
         tasks_from: check
       vars:
         __cluster_needs: localhost
+        __cluster_refuses: unusable
         __cluster_playbook: {ignores_maintenance: true}

@@ -13,6 +13,7 @@
       vars:
         __cluster_installs: true
         __cluster_needs: masters
+        __cluster_refuses: no_start
         __cluster_updates_records: true
         __cluster_playbook: {lacks_pki: true}
 

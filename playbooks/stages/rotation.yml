@@ -4,6 +4,7 @@
   vars:
     __cluster_installs: true
     __cluster_manifests: true
+    __cluster_refuses: no_start
     # The passphrase may be lost together with pki. The run then ends without a backup, and says so.
     __cluster_saves_keys: "{{ rotate_lost | default('none') == 'none' }}"
     __cluster_playbook: {needs_all_hosts: true}

@@ -10,6 +10,7 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.cluster
         tasks_from: check
+      vars: {__cluster_refuses: unusable}
 
     - name: Check the secrets, the backup storage and the connection to the masters
       ansible.builtin.import_role:

@@ -62,6 +62,7 @@ class ActionModule(_host_action.HostAction):
         return result
 
     def _ensure_certificates(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        _check_clocks(task_vars)
         certificates, trust = _model.parse(arguments["certificates"], arguments["trust"])
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])
         bans = _bans.find(task_vars, store)
@@ -197,6 +198,20 @@ class CertificateChanges:
     def trust_with_steps(self) -> list[_model.TrustBundle]:
         paths = {step.path for step in self.steps}
         return [bundle for bundle in self.trust if bundle.path in paths]
+
+
+def _check_clocks(task_vars: Mapping[str, Any]) -> None:
+    """Fail if the host and the control node would not agree on whether a certificate is valid."""
+    name = task_vars.get("inventory_hostname", "")
+    skew = _observation.get_current(task_vars).get("clock_skew", 0)
+    if abs(skew) <= _x509.CLOCK_SKEW.total_seconds():
+        return
+    host = _cluster_topology.get_hosts(task_vars).get(name)
+    if host and abs(skew) > host["requirements"]["clock_skew"]:
+        raise _model.CertificateError(
+            f"The clock of {name} is off by {skew:+.0f} s from that of the control node, so a new certificate may not be "
+            "valid there. Its certificates stay as they are. Correct the clock that is wrong, and run again."
+        )
 
 
 def _refuse_expelled(store: _authority.AuthorityStore, task_vars: Mapping[str, Any]) -> None:

@@ -62,6 +62,8 @@ def _collect_facts(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -
             report.host: report.components for report in memory.reports if report.host in memory.masters
         },
         in_maintenance={name: topology["maintenance"][name] for name in plan["cluster"]["in_maintenance"]},
+        nodes_to_configure=() if plan["cluster"]["playbook"]["takes_out"] else plan["survey"]["nodes_to_compare"],
+        rebuilds_runtime=plan["survey"]["rebuild_runtime"],
     )
 
 

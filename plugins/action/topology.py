@@ -18,7 +18,9 @@ from ansible.errors import AnsibleError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
     MAX_SHOWN_PROBLEMS,
     NOT_CONTACTED,
+    Effect,
     Problem,
+    format_warnings,
     merge,
     render,
 )
@@ -35,6 +37,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
     _group_checks,
     _host_checks,
     _host_values,
+    _ineffective_settings,
     _network_checks,
     _other_tools,
     _partial_answers,
@@ -95,6 +98,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
         },
     },
     "provisional": {"type": "bool", "default": False},
+    "refuses": {"type": "str", "choices": [effect.name.lower() for effect in Effect], "default": "ineffective"},
     "replaced": {"type": "dict", "default": {}},
     "run": {"type": "str", "default": ""},
     "saves_keys": {"type": "bool", "default": False},
@@ -176,6 +180,15 @@ class _CheckState:
     has_unknown_addresses: bool = False
     problems: list[Problem] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
+
+    def report(self, problems: Iterable[Problem]) -> None:
+        """Add problems. Those of settings that the run does not apply only give a warning."""
+        # A later check of the same run must not refuse what the first one has accepted.
+        mildest = Effect[self.arguments["refuses"].upper()] if _is_first_check(self.arguments) else Effect.UNUSABLE
+        tolerated: list[Problem] = []
+        for problem in problems:
+            (self.problems if problem.effect >= mildest else tolerated).append(problem)
+        self.warnings += format_warnings(tolerated, all_hosts=self.inventory.hosts)
 
     @property
     def playbook(self) -> _model.Playbook:
@@ -362,13 +375,13 @@ class ActionModule(_base.LocalAction):
         _add_host_records(state)
         _add_cluster_records(state, templates)
         _check_addresses_are_known(state)
-        state.problems += state.parsed.problems
+        state.report([*state.parsed.problems, *state.parsed.ineffective])
         if _is_first_check(state.arguments):
             self._check_unread_files(state)
         _check_inventory(state)
         self._check_values(state, templates)
         schema_problems, schema_warnings = self._check_schemas(state)
-        state.problems += schema_problems
+        state.report(schema_problems)
         _collect_warnings(state)
         self._check_manifests(state)
         state.warnings += schema_warnings
@@ -417,15 +430,16 @@ class ActionModule(_base.LocalAction):
             has_template=templates.has,
             tasks_problem=self._check_tasks_file,
         )
-        state.problems += check(state.parsed.settings)
+        state.report(check(state.parsed.settings))
         if not state.problems:
-            state.problems += _pool_settings.find_problems(
+            pool_problems = _pool_settings.find_problems(
                 state.inventory,
                 templar=self._templar,
                 task_vars=state.task_vars,
                 folder=state.inventory_directory,
                 check=check,
             )
+            state.report(pool_problems)
 
     def _check_schemas(self, state: _CheckState) -> tuple[list[Problem], list[str]]:
         pools = {}
@@ -437,10 +451,11 @@ class ActionModule(_base.LocalAction):
                 task_vars=state.task_vars,
                 folder=state.inventory_directory,
             )
+        dropped = []
         if state.playbook.upgrades and not state.problems:
-            dropped = _schema_checks.find_dropped_settings(state.inventory, pools=pools)
-            _run_folder.write(_schema_checks.DROPPED_SETTINGS, list(dropped))
-        return _schema_checks.check(state.inventory, pools=pools)
+            dropped = list(_schema_checks.find_dropped_settings(state.inventory, pools=pools))
+            _run_folder.write(_schema_checks.DROPPED_SETTINGS, dropped)
+        return _schema_checks.check(state.inventory, pools=pools, dropped={setting["name"] for setting in dropped})
 
     def _check_manifests(self, state: _CheckState) -> None:
         """Check the manifests and add-ons of the user. Only the first check of a run reads them."""
@@ -610,7 +625,10 @@ def _check_inventory(state: _CheckState) -> None:
     if not state.playbook.lacks_pki:
         state.problems += _ca_check.find_problems(state.store)
     state.problems += _topology.find_problems(inventory)
-    state.problems += _flag_checks.find_problems(inventory)
+    state.report(_flag_checks.find_problems(inventory))
+    state.report(_ineffective_settings.find_problems(inventory))
+    state.report(_network_checks.find_ineffective(inventory))
+    state.report(_check_window(state))
     state.problems += _cloud_names.find_problems(inventory)
     # Only site and upgrade have a name, and only they add hosts. A cluster that already has such a problem
     # still needs the other playbooks.
@@ -640,15 +658,16 @@ def _collect_warnings(state: _CheckState) -> None:
     state.warnings += _pool_checks.find_warnings(state.inventory)
     state.warnings += _application_checks.find_warnings(state.inventory)
     state.warnings += _explain_warnings_about_pki(state)
-    state.warnings += _warn_about_ignored_window(state)
 
 
-def _warn_about_ignored_window(state: _CheckState) -> list[str]:
+def _check_window(state: _CheckState) -> list[Problem]:
     """A window in the inventory is meant for other playbooks. One on the command line is meant for this run."""
     is_extra = "cluster_window_end" in _ansible.get_extra_variable_names(state.task_vars["hostvars"])
     if state.playbook.fits_window or not is_extra or not state.inventory.get_setting("cluster_window_end"):
         return []
-    return ["cluster_window_end has no effect on this playbook. Only upgrade and reboot end with a window."]
+    what = "cluster_window_end has no effect on this playbook"
+    remedy = "Leave it out. Only upgrade and reboot end with a window"
+    return [Problem(what, remedy, place="the command line", effect=Effect.INEFFECTIVE)]
 
 
 def _explain_warnings_about_pki(state: _CheckState) -> list[str]:

@@ -64,7 +64,11 @@ class DirectoryAccess(TypedDict):
     unmounted: str  # is in /etc/fstab, but not mounted
 
 
-class System(TypedDict):
+class _Proxy(TypedDict, total=False):
+    proxy_exceptions: list[str]  # the items of NO_PROXY; only if systemd gives HTTPS_PROXY to all units
+
+
+class System(_Proxy):
     """What the operating system and other software have set up."""
 
     addresses: dict[str, str]  # the interface of each IPv4 address
@@ -329,6 +333,7 @@ class OptionalSections(TypedDict, total=False):
     # The journal line that shows it, for each container runtime with damaged data. Only if there is one.
     runtime_damage: dict[str, str]
     unwritable_directories: dict[str, str]  # those that new pods need, each with its error; only on request
+    data_directories: dict[str, str]  # of kubelet and the container runtime, by their setting; only on nodes
     data_copies: list[str]  # the directories with former data; only on request, and if there are any
     needs_plain_secrets: bool  # for a rollback to kubeadm; only if it does
     has_full_conntrack_table: bool  # only on request

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import enum
 import json
 import re
 from collections.abc import Collection, Iterable
@@ -27,6 +28,14 @@ if TYPE_CHECKING:
     _ProblemKey = tuple[str, str, str]  # place, what and remedy
 
 
+class Effect(enum.IntEnum):
+    """What a problem would cause, from the mildest to the worst. It decides which runs the problem stops."""
+
+    INEFFECTIVE = enum.auto()  # components start, but the setting does not do what it says
+    NO_START = enum.auto()  # a component does not start
+    UNUSABLE = enum.auto()  # no run can rely on the inventory
+
+
 @dataclasses.dataclass(frozen=True)
 class Problem:
     """One problem of the inventory.
@@ -42,6 +51,7 @@ class Problem:
     remedy: str
     hosts: tuple[str, ...] = ()
     place: str = ""
+    effect: Effect = Effect.UNUSABLE
 
 
 def show(value: Any) -> str:
@@ -128,6 +138,15 @@ def _describe_place(place: str, hosts: set[str], all_hosts: set[str]) -> str:
     if hosts >= all_hosts:
         return "all hosts"
     return f"hosts {show_hosts(hosts)}"
+
+
+def format_warnings(problems: Iterable[Problem], *, all_hosts: Collection[str]) -> list[str]:
+    """Format problems that do not stop the run, a line each."""
+    lines = []
+    for entry in merge(problems, all_hosts=all_hosts):
+        end = "" if entry["remedy"].endswith("?") else "."
+        lines.append(f"{entry['where']}: {entry['what']}. {entry['remedy']}{end}")
+    return lines
 
 
 def render(entries: Collection[dict[str, str]], *, so_far: str = NOT_CONTACTED) -> str:

@@ -187,6 +187,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption impor
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+    _data_directories,
     _installed,
     _lost_address,
     _outdated_pods,
@@ -325,6 +326,7 @@ def _add_optional_sections(
     if overrides := _overrides.observe(params["services"], records):
         observation["overrides"] = overrides
     if "kubelet" in records:
+        observation["data_directories"] = _data_directories.observe(installed.components)
         _add_node_sections(observation, params, components=records)
     if params["probe_shortages"]:
         names = ("etcd_directory", "etcd_log_directory", "etcd_events_directory", "etcd_snapshot_directory")

@@ -144,6 +144,13 @@ options:
       - Whether the run reads the cluster records next. It then computes the topology again if O(needs_addresses) is not met.
     type: bool
     default: false
+  refuses:
+    description:
+      - The mildest kind of problem that stops the run. Milder ones give a warning.
+      - V(ineffective) is for a run that applies settings, and V(no_start) for one that has another purpose but writes the files of components.
+    type: str
+    choices: [ineffective, no_start, unusable]
+    default: ineffective
   replaced:
     description:
       - Etcd members that will be replaced in this run, each with its spare. They are added to those in C(etcd_replaced.txt) next to the inventory.

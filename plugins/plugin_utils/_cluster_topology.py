@@ -37,6 +37,7 @@ class Expectations(TypedDict):
 
     modules: list[str]  # that the kernel has to load
     programs_directory: str  # cluster_binaries_directory
+    data_directories: dict[str, str]  # of kubelet and the container runtime, by their setting; empty unless a node
     moved_ports: list[int]  # default ports that the host does not use
     moved_metrics: dict[str, str]  # URL of the metrics of each component whose port or address the inventory sets
     own_resolver: bool  # whether the inventory names the file with the name servers of pods

@@ -417,7 +417,9 @@ def test_killed_in_the_import_of_keys(probed):
 
 
 def adopt_with_unknown_flag(variable, **settings):
-    failed = run_playbook("adopt", "-e", json.dumps({variable: {"no-such-flag": "1"}, **settings}), inventory=SURVEYED)
+    # With a build of the user, the inventory check cannot refuse the flag.
+    settings |= {variable: {"no-such-flag": "1"}, "artifacts_extra": {"kubernetes": {"official": False}}}
+    failed = run_playbook("adopt", "-e", json.dumps(settings), inventory=SURVEYED)
     assert failed.code != 0
     # The inventory check warns of the flag too. Only the journal has its dashes.
     assert re.search("--no-such-flag.*runs again as it did before", failed.flat_output), failed.last_lines

@@ -227,7 +227,16 @@ def test_control_node_installs_ansible_from_the_bundle(reader, addresses, far_si
     assert "Warning" not in assert_ok(far_side(f"{PLAYBOOK}check_bundle")).output
 
 
+def test_host_without_a_route_to_services_stops_the_run_before_any_change(hosts, far_side, at_first):
+    run = far_side(f"{PLAYBOOK}site")
+    assert run.code != 0
+    assert "m1, w1: It has no default route" in run.flat_output, run.last_lines
+    assert_untouched(hosts, at_first)
+
+
 def test_host_of_another_distribution_stops_the_run_before_any_change(hosts, far_side, at_first):
+    for name in NODES:
+        hosts[name].check_output(blocks("service_route")[0].text)
     with changed_file(
         hosts["w1"], "/etc/os-release", "sed -i --follow-symlinks '/^VERSION_ID/s/9/10/' /etc/os-release"
     ):
@@ -235,12 +244,9 @@ def test_host_of_another_distribution_stops_the_run_before_any_change(hosts, far
     assert run.code != 0
     assert "the bundle has no packages for rhel-10/amd64" in run.flat_output, run.last_lines
     assert_untouched(hosts, at_first)
-    assert "m1, w1: It has no default route" in run.flat_output, run.last_lines
 
 
 def test_site_builds_the_cluster(hosts, far_side, at_first):
-    for name in NODES:
-        hosts[name].check_output(blocks("service_route")[0].text)
     assert_no_warning(assert_ok(far_side("".join(block.text for block in blocks("air_gap")[1:]))))
     assert running_versions(hosts) == {OLD}
     for name, (had, sources) in at_first.items():

@@ -36,7 +36,7 @@ def api(api, addresses):
 
 
 def test_api_server_that_fails_to_leave_it_is_rolled_back(play, api, hosts, eventsctl):
-    run = play("site", cluster_events_store="shared", masters_api_server_flags={"no-such-flag": 1})
+    run = play("site", cluster_events_store="shared", masters_api_server_flags={"token-auth-file": "/no-such-file"})
     assert "kube-apiserver did not become ready" in run.flat_output, run.last_lines
     for name in MASTERS:
         assert run_command(hosts[name], "curl -sSk https://127.0.0.1:6443/readyz") == "ok"

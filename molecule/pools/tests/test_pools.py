@@ -224,11 +224,11 @@ def test_pool_with_nodes_is_not_dropped_and_remove_resets_a_machine(site):
 
 
 def test_wrong_setting_stops_at_the_first_node(site):
-    site.web["settings"] = {"workers_kubelet_flags": {"no-such-flag": "true"}}
+    site.web["settings"] = {"workers_kubelet_flags": {"config-dir": "/no-such-file"}}
     failed = site.run("site")
     assert failed.code
     assert "node web-1: kubelet did not become ready" in failed.flat_output, failed.last_lines
-    assert "no-such-flag" not in site.host("web-2").file("/etc/systemd/system/kubelet.service").content_string
+    assert "no-such-file" not in site.host("web-2").file("/etc/systemd/system/kubelet.service").content_string
     assert site.host("web-1").service("kubelet").is_running
     assert "the agent of web-1 reports: kubelet did not become ready" in site.run("status").flat_output
     site.web |= {"settings": {"node_sysctls": {"net.ipv4.tcp_keepalive_time": 777}}, "labels": {"tier": "back"}}

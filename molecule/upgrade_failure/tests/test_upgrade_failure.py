@@ -175,12 +175,12 @@ def test_api_server_is_rolled_back_if_a_flag_is_invalid(
     wait_until("all API servers", versions, within=60)
     before = service_states()
     with assert_no_interruption(api, addresses, "w1"):
-        run = upgrade(m2={"masters_api_server_flags": {"no-such-flag": "1"}})
+        run = upgrade(m2={"masters_api_server_flags": {"token-auth-file": "/no-such-file"}})
     assert run.code != 0, run.output
     messages = [
         "m2: kube-apiserver did not become ready",
         "it runs again",
-        "unknown flag: --no-such-flag",
+        "/no-such-file: no such file",
         "kube-apiserver: restarted on m1; not ready for",
         "continue with this command",
         f"cluster_version={NEW}",
@@ -327,7 +327,7 @@ def test_upgrade_stops_if_a_budget_blocks_too_many_nodes(
     ("uncordon", "cordoned", "flags", "cause"),
     [
         pytest.param(
-            "false", ["w1"], {"no-such-flag": "1"}, "unknown flag: --no-such-flag", id="kubelet does not start"
+            "false", ["w1"], {"config-dir": "/no-such-file"}, "/no-such-file: no such file", id="kubelet does not start"
         ),
         # With the kubeconfig of another component, kubelet runs but cannot update its node.
         pytest.param(

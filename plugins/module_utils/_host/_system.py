@@ -83,7 +83,7 @@ def observe(*, modules: Iterable[str], folders: Mapping[str, str], new: bool) ->
     firewall = detect_firewall(new=new)
     public = [address for address in addresses if is_public(address)]
     is_exposed = public and not firewall and (new or not _detect_blocking_filter())
-    return {
+    system: System = {
         "addresses": addresses,
         "login_address": _network.find_login_address(),
         "listeners": _list_listeners("tcp") + _list_listeners("udp"),
@@ -100,6 +100,23 @@ def observe(*, modules: Iterable[str], folders: Mapping[str, str], new: bool) ->
         "glibc": _read_glibc_version(),
         "folders": {path: inspect_directory(path, user=user) for path, user in folders.items()},
     }
+    exceptions = parse_proxy_exceptions(_read_command_output("systemctl", "show-environment"))
+    if exceptions is not None:
+        system["proxy_exceptions"] = exceptions
+    return system
+
+
+def parse_proxy_exceptions(environment: str) -> list[str] | None:
+    """Return the items of NO_PROXY in the environment of systemd, as Go reads it; None without a proxy for HTTPS.
+
+    The URL of the proxy may have a password, so it stays on the host.
+    """
+    # systemctl writes a value with special characters as $'VALUE'.
+    variables = dict(re.findall(r"(?m)^(\w+)=(?:\$')?(.*?)'?$", environment))
+    if not variables.get("HTTPS_PROXY") and not variables.get("https_proxy"):
+        return None
+    exceptions = variables.get("NO_PROXY") or variables.get("no_proxy") or ""
+    return [item.strip() for item in exceptions.split(",") if item.strip()]
 
 
 def is_public(address: str) -> bool:

@@ -200,7 +200,11 @@ def describe_blocking_budgets(pod: Mapping[str, Any], budgets: Iterable[Mapping[
             "keep only one of them"
         ]
     ready = _readiness.get_condition(pod, "Ready").get("status") == "True"
-    return [_describe_shortage(budget) for budget in covering if not _allows_eviction(budget, ready=ready)]
+    return [
+        f"{_describe_shortage(budget)}: {_advise_on_budget(budget, ready=ready)}"
+        for budget in covering
+        if not _allows_eviction(budget, ready=ready)
+    ]
 
 
 def _allows_eviction(budget: Mapping[str, Any], *, ready: bool) -> bool:
@@ -221,6 +225,17 @@ def _describe_shortage(budget: Mapping[str, Any]) -> str:
         f"PodDisruptionBudget {_format_budget_name(budget)} allows no disruption: {healthy} pods are healthy, "
         f"{needed} are needed"
     )
+
+
+def _advise_on_budget(budget: Mapping[str, Any], *, ready: bool) -> str:
+    status = budget.get("status") or {}
+    if not ready:
+        return "this pod is not ready itself, so set unhealthyPodEvictionPolicy: AlwaysAllow in the budget"
+    if status.get("observedGeneration", 0) < budget["metadata"].get("generation", 0):
+        return "its status is outdated, so check kube-controller-manager"
+    if status.get("currentHealthy", 0) < status.get("expectedPods", 0):
+        return "make its other pods ready, or give them a node to run on"
+    return "add a replica, or let the budget allow one with minAvailable or maxUnavailable"
 
 
 def covers(budget: Mapping[str, Any], pod: Mapping[str, Any]) -> bool:
@@ -303,11 +318,13 @@ def explain_termination(pod: Mapping[str, Any], *, now: float) -> list[str]:
         causes.append(
             f"its grace period ended at {deadline}, "
             f"but the kubelet of {(pod.get('spec') or {}).get('nodeName')} has not reported the end of its "
-            "containers: check kubelet and the container runtime there"
+            "containers: check kubelet and the container runtime there. If the host is switched off, give its node "
+            "the taint node.kubernetes.io/out-of-service"
         )
     if deadline and metadata.get("finalizers"):
         causes.append(
-            f"it waits for the finalizer {', '.join(metadata['finalizers'])}: check the controller that has set it"
+            f"it waits for the finalizer {', '.join(metadata['finalizers'])}: check the controller that has set it. "
+            "If that is gone for good, take the finalizer out with kubectl edit"
         )
     return causes
 

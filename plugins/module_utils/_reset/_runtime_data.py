@@ -13,7 +13,7 @@ import itertools
 import os
 from collections.abc import Collection, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _settings_file
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _data_directories
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 
 _CONTAINERD_ENTRIES = ("io.containerd.*", "runc", "tmpmounts")
@@ -36,19 +36,19 @@ def find(components: Collection[str]) -> dict[str, list[str]]:
     """Return the paths with data of these runtimes, by their directory."""
     patterns: dict[str, Sequence[str]] = {}
     if "containerd" in components:
-        settings = _settings_file.parse_toml(_files.read_text("/etc/containerd/config.toml"))
-        patterns[settings.get("state") or "/run/containerd"] = _CONTAINERD_ENTRIES
-        patterns[settings.get("root") or "/var/lib/containerd"] = _CONTAINERD_ENTRIES
+        directories = _data_directories.read("containerd")
+        patterns[directories["state"]] = _CONTAINERD_ENTRIES
+        patterns[directories["root"]] = _CONTAINERD_ENTRIES
     if "crio" in components:
-        settings = _settings_file.parse_toml(_files.read_text("/etc/crio/crio.conf"))
+        directories = _data_directories.read("crio")
         patterns["/run/crio"] = ("exits", "namespaces")
-        patterns[settings.get("crio.runroot") or "/run/crio/storage"] = _CRIO_ENTRIES
-        patterns[settings.get("crio.root") or "/var/lib/crio/storage"] = _CRIO_ENTRIES
+        patterns[directories["crio.runroot"]] = _CRIO_ENTRIES
+        patterns[directories["crio.root"]] = _CRIO_ENTRIES
     if "docker" in components:
-        settings = _settings_file.parse_yaml(_files.read_text("/etc/docker/daemon.json"))
+        directories = _data_directories.read("docker")
         patterns["/var/lib/cri-dockerd"] = ("sandbox",)
-        patterns[settings.get("exec-root") or "/run/docker"] = ("containerd", "netns", "runtime-*")
-        patterns[settings.get("data-root") or "/var/lib/docker"] = _DOCKER_ENTRIES
+        patterns[directories["exec-root"]] = ("containerd", "netns", "runtime-*")
+        patterns[directories["data-root"]] = _DOCKER_ENTRIES
     found = {os.path.normpath(directory): _match(directory, names) for directory, names in patterns.items()}
     return {directory: paths for directory, paths in found.items() if paths}
 

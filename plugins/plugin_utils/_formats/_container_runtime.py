@@ -53,11 +53,18 @@ def translate_settings(
 
     Return C(config) for its configuration file, and C(files) as the module components takes them.
     """
+    registries = {name: _normalize_mirrors(settings) for name, settings in registries.items()}
     config = _build_config(runtime, registries=registries, classes=classes)
     files = _build_registry_files(runtime, registries)
     files += _build_login_files(runtime, _collect_logins(registries))
     files += _build_proxy_files(runtime, proxy)
     return {"config": config, "files": files}
+
+
+def _normalize_mirrors(registry: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Take /v2 out of the URLs of mirrors. Guides for containerd write it, and each runtime adds it here."""
+    mirrors = [re.sub(r"^(https?://[^/]+)/v2(?=/|$)", r"\1", str(url)) for url in registry.get("mirrors") or ()]
+    return {**registry, "mirrors": mirrors}
 
 
 def _build_config(runtime: str, *, registries: Mapping[str, Any], classes: Mapping[str, Any]) -> dict[str, Any]:
@@ -287,7 +294,7 @@ def _check_docker_support(name: str, settings: Mapping[str, Any]) -> str:
     """Return why Docker does not support the settings of a registry, or an empty string."""
     if settings.get("username"):
         return "has a login, but Docker can only use the imagePullSecrets of pods"
-    mirrors = settings.get("mirrors") or []
+    mirrors = _normalize_mirrors(settings)["mirrors"]
     if mirrors and name != DOCKER_HUB:
         return f"has mirrors, but Docker supports them only for {DOCKER_HUB}"
     if any(urllib.parse.urlsplit(mirror).path.strip("/") for mirror in mirrors):

@@ -166,7 +166,7 @@ def _check_networks(inventory: Inventory) -> Iterator[Problem]:
 
 def _check_node_capacity(inventory: Inventory, pods: ipaddress.IPv4Network | None) -> Iterator[Problem]:
     """Check that the pod network has a subnet for each node."""
-    subnets = _compute_subnets(inventory)
+    subnets = compute_subnets(inventory)
     if subnets is None:
         return
     pool_nodes = _pool_checks.count_max_nodes(inventory)
@@ -206,7 +206,7 @@ def _check_firewall(inventory: Inventory) -> Iterator[Problem]:
             )
 
 
-def _compute_subnets(inventory: Inventory) -> NodeSubnets | None:
+def compute_subnets(inventory: Inventory) -> NodeSubnets | None:
     """Return how the pod network is divided among the nodes, or None if the settings do not tell."""
     pods = parse_ipv4_network(inventory.get_setting("cluster_pod_network"))
     plugin = _network.get_plugin(inventory)
@@ -227,7 +227,7 @@ def _compute_subnets(inventory: Inventory) -> NodeSubnets | None:
 
 def count_node_subnets(inventory: Inventory) -> int:
     """Return for how many nodes the pod network has a subnet. 0 if the settings do not tell."""
-    subnets = _compute_subnets(inventory)
+    subnets = compute_subnets(inventory)
     return subnets.room if subnets else 0
 
 

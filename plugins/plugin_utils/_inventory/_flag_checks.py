@@ -13,24 +13,27 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_network, to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem, show
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import (
-    format_flag_value,
-    format_scalar,
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
+    _cluster_checks,
+    _ineffective_settings,
+    _label_checks,
+    _network,
+    _pasted_settings,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _label_checks, _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._host_settings import (
+    API_SERVER,
+    CONTROLLERS,
+    KUBELET,
+    PROXY,
+    SCHEDULER,
+    Findings,
+    HostSettings,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import KUBERNETES, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._validation import Mistake
-
-Findings = Iterator[tuple[str, str]]
-"""What is wrong, and the remedy."""
-
-API_SERVER = "masters_api_server_flags"
-CONTROLLERS = "masters_controller_manager_flags"
-SCHEDULER = "masters_scheduler_flags"
-KUBELET = "workers_kubelet_flags"
-PROXY = "workers_kube_proxy_flags"
 
 # What the roles set. A test compares these with them.
 ADMISSION_PLUGINS = ("NodeRestriction", "DenyServiceExternalIPs", "EventRateLimit")
@@ -71,10 +74,6 @@ SANDBOXED = {
 # Flags that name a file which has to exist. A component can write into the private /tmp of its unit.
 READS_FILE = re.compile(r"(?!log-).*(file|config)")
 
-# With a configuration file, kube-proxy reads only these flags.
-PROXY_READS = re.compile(r"config|hostname-override|v|vmodule|log.*|master|cleanup|init-only")
-SCHEDULER_IGNORES = re.compile(r"kubeconfig|profiling|contention-profiling|kube-api-.*")
-
 ADDRESSES_WITH_LOOPBACK = ("0.0.0.0", "::", "127.0.0.1")  # noqa: S104 - compared only
 
 
@@ -84,7 +83,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     members = {*inventory.etcd, *inventory.etcd_spares}
     nodes = set(inventory.nodes)
     for name in inventory.hosts:
-        host = _HostSettings(inventory, name)
+        host = HostSettings(inventory, name)
         role_prefixes = ["cluster_"]
         if name in masters:
             role_prefixes.append("masters_")
@@ -96,24 +95,22 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
             findings += _check_authentication(host)
             findings += _check_controllers(host)
             findings += _check_lease_durations(host)
+            findings += _pasted_settings.check_master(host)
+        if name in members:
+            findings += _pasted_settings.check_member(host)
         if name in nodes:
             findings += _check_node_name(host)
             findings += _check_node(host)
             findings += _check_domain(host)
         for what, remedy in findings:
-            yield Problem(hosts=(name,), what=what, remedy=remedy)
+            yield Problem(hosts=(name,), what=what, remedy=remedy, effect=Effect.NO_START)
 
 
 def find_warnings(inventory: Inventory) -> list[str]:
-    """Warn about settings that a component accepts, but that are likely mistakes.
-
-    It ignores some flags, because it has a configuration file.
-    """
+    """Warn about settings that a component accepts, but that are likely mistakes."""
     messages = []
-    for host in inventory.hosts:
-        messages += [f"{what}. {remedy}." for what, remedy in _check_ignored_flags(_HostSettings(inventory, host))]
     for host in inventory.masters:
-        for place, flags in _list_leader_elections(_HostSettings(inventory, host)):
+        for place, flags in _list_leader_elections(HostSettings(inventory, host)):
             if flags["leader-elect"] in _go_flags.FALSE and len(inventory.masters) > 1:
                 messages.append(
                     f"{place} turns leader election off, so the masters work against each other. Keep it on."
@@ -125,67 +122,15 @@ def check_pool(inventory: Inventory, variables: Mapping[str, Any]) -> Iterator[M
     """Run the checks of a worker for the machines of a pool, which have these variables."""
     name = "machine of a pool"
     with_machine = dataclasses.replace(inventory, variables={**inventory.variables, name: variables})
-    machine = _HostSettings(with_machine, name)
+    machine = HostSettings(with_machine, name)
     for what, remedy in _check_node(machine):
-        yield Mistake(what, remedy, is_error=True)
-    # Machines join with these, so pools that have them keep working.
-    for what, remedy in (*_check_domain(machine), *_check_ignored_flags(machine), *_check_pool_provider_id(machine)):
-        yield Mistake(what, remedy)
+        yield Mistake(what, remedy, Effect.NO_START)
+    ineffective = _ineffective_settings.check_node(machine, subnets=_cluster_checks.compute_subnets(inventory))
+    for what, remedy in (*ineffective, *_check_domain(machine), *_check_pool_provider_id(machine)):
+        yield Mistake(what, remedy, Effect.INEFFECTIVE)
 
 
-class _HostSettings:
-    """The settings of one host."""
-
-    def __init__(self, inventory: Inventory, name: str) -> None:
-        self.inventory = inventory
-        self.name = name
-
-    def get_given(self, variable: str) -> Any:
-        """Return the value in the inventory, or None."""
-        return self.inventory.get_variable(self.name, variable, None)
-
-    def get_value(self, variable: str) -> Any:
-        """Return the value in the inventory, or the default."""
-        default = self.inventory.defaults.get(variable, self.inventory.host_defaults.get(variable))
-        return self.inventory.get_variable(self.name, variable, default)
-
-    def get_flags(self, variable: str) -> dict[str, str]:
-        """Return the flags that the inventory adds or changes, as the unit has them."""
-        given = self.inventory.get_flags(self.name, variable)
-        return {
-            name: format_flag_value(value)
-            for name, value in given.items()
-            if value is not None and format_scalar(value)
-        }
-
-    def keeps_flag(self, variable: str, flag: str) -> bool:
-        """Return whether the inventory leaves a flag of the collection in the unit."""
-        return flag not in (self.get_given(variable) or {}) or flag in self.get_flags(variable)
-
-    def get_config(self, variable: str, *path: str) -> Any:
-        """Return the value below these nested keys of a variable, or None."""
-        value = self.get_given(variable)
-        for key in path:
-            value = value.get(key) if isinstance(value, Mapping) else None
-        return value
-
-
-def _check_ignored_flags(host: _HostSettings) -> Findings:
-    ignored = {
-        SCHEDULER: [name for name in host.get_flags(SCHEDULER) if SCHEDULER_IGNORES.fullmatch(name)],
-        PROXY: [name for name in host.get_flags(PROXY) if not PROXY_READS.fullmatch(name)],
-    }
-    for variable, names in ignored.items():
-        if not host.keeps_flag(variable, "config"):
-            continue
-        for name in names:
-            yield (
-                f"{show(name)} in {variable} has no effect, because the component has a configuration file",
-                f"Use {variable.removesuffix('flags')}config",
-            )
-
-
-def _check_pool_provider_id(machine: _HostSettings) -> Findings:
+def _check_pool_provider_id(machine: HostSettings) -> Findings:
     """Report a provider ID. kubelet sets it only in a Node that it creates, and the approver creates those of pools."""
     config = "workers_kubelet_config"
     provider_id = machine.get_flags(KUBELET).get("provider-id") or machine.get_config(config, "providerID")
@@ -197,7 +142,7 @@ def _check_pool_provider_id(machine: _HostSettings) -> Findings:
         )
 
 
-def _check_hidden_paths(host: _HostSettings, role_prefixes: tuple[str, ...]) -> Findings:
+def _check_hidden_paths(host: HostSettings, role_prefixes: tuple[str, ...]) -> Findings:
     """Report paths that a component cannot see from the sandbox of its systemd unit."""
     for variable, template in SANDBOXED.items():
         value = host.get_given(variable)
@@ -222,7 +167,7 @@ def _check_hidden_paths(host: _HostSettings, role_prefixes: tuple[str, ...]) -> 
                 )
 
 
-def _describe_mismatch(host: _HostSettings, variable: str, flag: str, *, setting: str) -> tuple[str, str]:
+def _describe_mismatch(host: HostSettings, variable: str, flag: str, *, setting: str) -> tuple[str, str]:
     value = host.get_flags(variable)[flag]
     return (
         f"{flag} in {variable} is {show(value)}, but the other components use {setting}, which is {show(host.get_value(setting))}",
@@ -250,7 +195,7 @@ def _check_health_endpoint(place: str, *, port: Any = None, expected_port: str =
         )
 
 
-def _check_authentication(host: _HostSettings) -> Findings:
+def _check_authentication(host: HostSettings) -> Findings:
     flags = host.get_flags(API_SERVER)
 
     def check_conflict(pattern: str, role_flag: str, remedy: str) -> Findings:
@@ -291,7 +236,7 @@ def _check_authentication(host: _HostSettings) -> Findings:
     yield from check_conflict(r"service-account-signing-endpoint", "service-account-signing-key-file", "Remove it")
 
 
-def _check_api_server(host: _HostSettings) -> Findings:
+def _check_api_server(host: HostSettings) -> Findings:
     flags = host.get_flags(API_SERVER)
     if flags.get("secure-port") not in (None, str(host.get_value("cluster_api_port"))):
         yield _describe_mismatch(host, API_SERVER, "secure-port", setting="cluster_api_port")
@@ -317,7 +262,7 @@ def _check_api_server(host: _HostSettings) -> Findings:
         )
 
 
-def _check_controllers(host: _HostSettings) -> Findings:
+def _check_controllers(host: HostSettings) -> Findings:
     flags = host.get_flags(CONTROLLERS)
     if _network.get_plugin(host.inventory).get_store(host.inventory) == KUBERNETES:
         given = _find_ipv4_network(flags.get("cluster-cidr", ""))
@@ -339,7 +284,7 @@ def _check_controllers(host: _HostSettings) -> Findings:
         )
 
 
-def _check_lease_durations(host: _HostSettings) -> Findings:
+def _check_lease_durations(host: HostSettings) -> Findings:
     for place, flags in _list_leader_elections(host):
         if flags["leader-elect"] in _go_flags.FALSE:
             continue
@@ -354,7 +299,7 @@ def _check_lease_durations(host: _HostSettings) -> Findings:
             )
 
 
-def _list_leader_elections(host: _HostSettings) -> Iterator[tuple[str, dict[str, str]]]:
+def _list_leader_elections(host: HostSettings) -> Iterator[tuple[str, dict[str, str]]]:
     """Yield the leader election flags of the controller manager and the scheduler, each after its variables."""
     election = host.get_config("masters_scheduler_config", "leaderElection")
     from_file = {}
@@ -371,7 +316,7 @@ def _list_leader_elections(host: _HostSettings) -> Iterator[tuple[str, dict[str,
         )
 
 
-def _check_node_name(host: _HostSettings) -> Findings:
+def _check_node_name(host: HostSettings) -> Findings:
     name = host.get_flags(KUBELET).get("hostname-override")
     if name and name.lower() != to_node_name(host.name):
         yield (
@@ -380,7 +325,8 @@ def _check_node_name(host: _HostSettings) -> Findings:
         )
 
 
-def _check_node(host: _HostSettings) -> Findings:
+def _check_node(host: HostSettings) -> Findings:
+    yield from _pasted_settings.check_node(host)
     flags = host.get_flags(KUBELET)
     for label in filter(None, flags.get("node-labels", "").split(",")):
         key = label.partition("=")[0]
@@ -410,7 +356,7 @@ def _split_bind_address(text: str) -> tuple[str | None, str | None]:
     return address.strip("[]") or None, port
 
 
-def _check_domain(host: _HostSettings) -> Findings:
+def _check_domain(host: HostSettings) -> Findings:
     config = "workers_kubelet_config"
     domain = host.get_flags(KUBELET).get("cluster-domain", host.get_config(config, "clusterDomain"))
     inventory = host.inventory

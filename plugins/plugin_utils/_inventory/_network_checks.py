@@ -16,7 +16,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     parse_ipv6_address,
     parse_ipv6_network,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts, show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
+    Effect,
+    Problem,
+    show,
+    show_name,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import NONE, Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import (
@@ -76,21 +81,21 @@ def _check_dual_stack_nodes(inventory: Inventory, ipv6_settings: Mapping[str, st
 
 
 def find_warnings(inventory: Inventory) -> list[str]:
-    """Warn about settings that have no effect without another one."""
-    messages = []
-    if not inventory.is_new:
-        # A running cluster may have dual stack by flags alone, and cannot change that.
-        messages = sorted(
-            {f"{what}. The collection does not manage it." for _node, what in _find_unmanaged_ipv6(inventory)}
-        )
-    nodes = [node for node in inventory.nodes if inventory.get_variable(node, "node_address_ipv6", "")]
+    """Warn of dual stack by flags alone. A running cluster may have it, and cannot change that."""
+    if inventory.is_new:
+        return []
+    return sorted({f"{what}. The collection does not manage it." for _node, what in _find_unmanaged_ipv6(inventory)})
+
+
+def find_ineffective(inventory: Inventory) -> Iterator[Problem]:
+    """Report settings that have no effect without another one."""
+    nodes = tuple(node for node in inventory.nodes if inventory.get_variable(node, "node_address_ipv6", ""))
     if nodes and not inventory.get_setting(PODS_IPV6):
-        messages.append(
-            f"node_address_ipv6 of {show_hosts(nodes)} has no effect, because the cluster has only IPv4. {DUAL_STACK_REMEDY}."
-        )
+        what = "node_address_ipv6 has no effect, because the cluster has only IPv4"
+        yield Problem(what, f"Remove it. {DUAL_STACK_REMEDY}", hosts=nodes, effect=Effect.INEFFECTIVE)
     if inventory.get_setting("cluster_api_virtual_router_id") and not inventory.get_setting(VIRTUAL_ADDRESS):
-        messages.append(f"cluster_api_virtual_router_id has no effect, because {VIRTUAL_ADDRESS} is not set.")
-    return messages
+        what = f"cluster_api_virtual_router_id has no effect, because {VIRTUAL_ADDRESS} is not set"
+        yield Problem(what, "Set both, or none of them", place="all hosts", effect=Effect.INEFFECTIVE)
 
 
 def _list_network_flags(inventory: Inventory, node: str) -> Iterator[tuple[str, str, list[str]]]:

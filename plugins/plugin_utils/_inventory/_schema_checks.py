@@ -6,11 +6,11 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any, TypedDict
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem, format_warnings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _flag_checks,
@@ -38,7 +38,8 @@ def _list_node_variables() -> Iterator[str]:
 
 RESERVES = "workers_reserve_resources"
 SHUTS_DOWN = "workers_graceful_shutdown"
-POOL_VARIABLES = (*_list_node_variables(), RESERVES, SHUTS_DOWN)
+PACKAGES = "artifacts_extra"
+POOL_VARIABLES = (*_list_node_variables(), RESERVES, SHUTS_DOWN, PACKAGES)
 ADMISSION = "masters_admission_config"
 PLUGINS = "masters_admission_plugins"
 IMAGE_POLICY = "ImagePolicyWebhook"
@@ -56,13 +57,21 @@ class DroppedSetting(TypedDict):
 
     name: str
     what: str
-    prevents_start: bool
+    is_error: bool
     hosts: list[str]
     pool: str
 
 
-def check(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> tuple[list[Problem], list[str]]:
-    """Return the errors and the warnings. C(pools) has the variables of the machines of each pool."""
+def check(
+    inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]], dropped: Collection[str] = ()
+) -> tuple[list[Problem], list[str]]:
+    """Return the errors and the warnings.
+
+    Args:
+        inventory: has the variables of the hosts.
+        pools: the variables of the machines of each pool.
+        dropped: names of settings that the report of an upgrade has, so that they only give a warning here.
+    """
     versions = _version_checks.select_valid_versions(inventory)
     programs = [program for program in _schema.PROGRAMS if program.package in versions and _is_used(program, inventory)]
     errors: list[Problem] = []
@@ -70,8 +79,10 @@ def check(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> tu
 
     def report(mistakes: Iterator[Mistake], *, hosts: tuple[str, ...] = (), place: str = "") -> None:
         for mistake in mistakes:
-            problems = errors if mistake.is_error else warnings
-            problems.append(Problem(mistake.what, mistake.remedy, hosts, place))
+            if mistake.effect and mistake.name not in dropped:
+                errors.append(Problem(mistake.what, mistake.remedy, hosts, place, mistake.effect))
+            else:
+                warnings.append(Problem(mistake.what, mistake.remedy, hosts, place))
 
     for program in programs:
         version = versions[program.package]
@@ -85,11 +96,11 @@ def check(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> tu
             report(mistakes, place=f"pool {pool}")
     for pool, variables in pools.items():
         report(_flag_checks.check_pool(inventory, variables), place=f"pool {pool}")
-    return errors, [_format_warning(**entry) for entry in merge(warnings, all_hosts=inventory.hosts)]
+    return errors, format_warnings(warnings, all_hosts=inventory.hosts)
 
 
 def find_dropped_settings(inventory: Inventory, *, pools: Mapping[str, Mapping[str, Any]]) -> Iterator[DroppedSetting]:
-    """Yield what Kubernetes has removed or locked. A name that neither version knows may be of the user's build."""
+    """Yield what Kubernetes has removed or locked since the previous minor version."""
     version = _version_checks.select_valid_versions(inventory).get("kubernetes")
     if inventory.trial.request == _trial.BEGIN:
         version = inventory.trial.version
@@ -108,25 +119,23 @@ def find_dropped_settings(inventory: Inventory, *, pools: Mapping[str, Mapping[s
             }
             for mistake in _find_mistakes(program, variables, version=version, inventory=inventory):
                 if mistake.name and mistake.name not in before:
-                    is_fatal = mistake.prevents_start and not _may_tolerate(program, variables, mistake.name)
+                    is_error = mistake.effect is not None
                     yield DroppedSetting(
-                        name=mistake.name, what=mistake.what, prevents_start=is_fatal, hosts=hosts, pool=pool
+                        name=mistake.name, what=mistake.what, is_error=is_error, hosts=hosts, pool=pool
                     )
 
 
 def _may_tolerate(program: _schema.Program, variables: Mapping[str, Any], name: str) -> bool:
-    """Return whether a program may start although its flag feature-gates has this gate.
+    """Return whether a program may start with a setting that its schema lacks or locks.
 
-    kube-proxy takes its gates from its file, and an emulated version has its own locks.
+    A build of the user may know more. kube-proxy takes its gates from its file, and an emulated version has its own locks.
     """
+    package = (variables.get(PACKAGES) or {}).get(program.package)
+    if isinstance(package, Mapping) and package.get("official") is False:
+        return True
     flags = variables.get(program.flags_variable) or {}
     is_in_flag = name in str(flags.get("feature-gates"))
     return is_in_flag and (program.name == "kube-proxy" or bool(flags.get("emulated-version")))
-
-
-def _format_warning(*, where: str, what: str, remedy: str) -> str:
-    end = "" if remedy.endswith("?") else "."
-    return f"{where}: {what}. {remedy}{end}"
 
 
 def _is_used(program: _schema.Program, inventory: Inventory) -> bool:
@@ -145,6 +154,7 @@ def _group_hosts(program: _schema.Program, inventory: Inventory) -> list[list[st
             program.config_variable,
             RESERVES,
             SHUTS_DOWN,
+            PACKAGES,
             ADMISSION,
             PLUGINS,
             *API_SERVER_FILES,
@@ -155,6 +165,14 @@ def _group_hosts(program: _schema.Program, inventory: Inventory) -> list[list[st
 
 
 def _find_mistakes(
+    program: _schema.Program, variables: Mapping[str, Any], *, version: str, inventory: Inventory
+) -> Iterator[Mistake]:
+    for mistake in _validate(program, variables, version=version, inventory=inventory):
+        is_doubtful = mistake.name and _may_tolerate(program, variables, mistake.name)
+        yield dataclasses.replace(mistake, effect=None) if is_doubtful else mistake
+
+
+def _validate(
     program: _schema.Program, variables: Mapping[str, Any], *, version: str, inventory: Inventory
 ) -> Iterator[Mistake]:
     flags = variables.get(program.flags_variable) or {}
@@ -199,7 +217,7 @@ def _find_api_server_mistakes(
     is_configured = IMAGE_POLICY in (variables.get(ADMISSION) or {}) or "admission-control-config-file" in flags
     if IMAGE_POLICY in variables[PLUGINS] and not is_configured:
         what = f"{PLUGINS} has {IMAGE_POLICY}, but the API server does not start without its configuration"
-        yield Mistake(what, f"Add it to {ADMISSION}", is_error=True)
+        yield Mistake(what, f"Add it to {ADMISSION}", Effect.NO_START)
 
 
 def _list_api_server_files(

@@ -14,6 +14,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _data_directories
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     check_host_address,
@@ -411,12 +412,26 @@ def _build_expectations(inventory: Inventory, host: str, *, binaries_directory: 
         modules=list(inventory.get_option(host, "node_modules") or ()) if is_node else [],
         programs_directory=binaries_directory,
         abilities=_network.list_kernel_requirements(inventory, host, network) if is_node else {},
+        data_directories=_find_data_directories(inventory, host) if is_node else {},
         moved_ports=_list_moved_ports(inventory, host, network),
         moved_metrics=_find_moved_metrics(inventory, host),
         own_resolver="resolvConf" in inventory.get_variable(host, "workers_kubelet_config", {}),
         own_firewall=inventory.get_option(host, "node_firewall_networks") == [],
         own_programs=installs_from_directory or replaces_containerd,
     )
+
+
+def _find_data_directories(inventory: Inventory, host: str) -> dict[str, str]:
+    directories = {}
+    runtime = inventory.get_option(host, "container_runtime_name")
+    for setting, default in _data_directories.DEFAULTS.get(runtime, {}).items():
+        value = inventory.get_variable(host, "container_runtime_config", {})
+        for key in setting.split("."):
+            value = value.get(key) if isinstance(value, Mapping) else None
+        directories[setting] = str(value or default)
+    for flag, default in _data_directories.DEFAULTS["kubelet"].items():
+        directories[flag] = str(inventory.get_flags(host, "workers_kubelet_flags").get(flag) or default)
+    return directories
 
 
 def _find_moved_metrics(inventory: Inventory, host: str) -> dict[str, str]:

@@ -19,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight impo
     _network_policies,
     _new_versions,
     _overlap_findings,
+    _proxy_findings,
     _system_checks,
     _token_findings,
     _trial_findings,
@@ -35,8 +36,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._mod
 MAX_LINES = 30
 
 CHECKS: tuple[Check, ...] = (
-    combine_host_checks(_immutable.check_identity, _fitness.check, _system_checks.check),
+    combine_host_checks(_immutable.check_identity, _fitness.check, _system_checks.check, _proxy_findings.check),
     _immutable.check_settings,
+    _immutable.check_data_directories,
     _overlap_findings.check,
     _token_findings.check,
     _moved_hosts.check,

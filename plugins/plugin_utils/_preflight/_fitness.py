@@ -73,8 +73,8 @@ def _check_platform(observation: Observation, *, clock_skew: float) -> Iterator[
         yield f"Its Python is {platform['python']}: install Python 3.9 or later."
     if abs(observation["clock_skew"]) > clock_skew:
         yield (
-            f"Its clock is off by {observation['clock_skew']:+.1f} s, {clock_skew:g} s are allowed (node_clock_skew): "
-            "certificates and leases need synchronized clocks. Set up time synchronisation, such as chrony."
+            f"Its clock is off by {observation['clock_skew']:+.1f} s from that of the control node, {clock_skew:g} s are allowed (node_clock_skew): "
+            "certificates and leases need synchronized clocks. Set up time synchronisation on both, such as chrony."
         )
 
 

@@ -6,9 +6,11 @@
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _data_directories
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
     show_name,
@@ -41,6 +43,31 @@ def check_identity(facts: PreflightFacts, host: Host, observation: Observation) 
             "etcd_data_directory and etcd_log_directory. To move the data, see docs/etcd.md#move-the-etcd-data-to-another-disk.",
             ERROR,
         )
+
+
+def check_data_directories(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+    """Refuse another directory for kubelet or the container runtime. They would lose track of the running pods."""
+    for name in facts.nodes_to_configure:
+        wanted = facts.topology["hosts"][name]["expects"]["data_directories"]
+        observed = facts.observations.get(name, {}).get("data_directories", {})
+        for setting, path in wanted.items():
+            former = os.path.normpath(observed.get(setting, path))
+            if former == os.path.normpath(path):
+                continue
+            change = f"The inventory would change {setting} from {to_one_line(former)} to {to_one_line(path)}"
+            if setting == _data_directories.KUBELET_FLAG:
+                text = (
+                    f"{change}, so kubelet would lose track of the volumes of its pods. Restore the former value in "
+                    "workers_kubelet_flags. To move the directory, take the node out with the playbook remove, and run site."
+                )
+                yield PreflightFinding(text, ERROR, (name,))
+            elif name not in facts.rebuilds_runtime:
+                text = (
+                    f"{change}, so the container runtime would lose track of its containers. Restore the former value in "
+                    "container_runtime_config. To move the data, add container_runtime_rebuild, "
+                    "see docs/runtime.md#move-containerds-data-to-another-disk."
+                )
+                yield PreflightFinding(text, ERROR, (name,))
 
 
 def check_settings(facts: PreflightFacts) -> Iterator[PreflightFinding]:

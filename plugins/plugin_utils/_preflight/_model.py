@@ -71,6 +71,8 @@ class PreflightFacts:
         witnesses: the files with fixed settings of each master that the run has asked, also outside its limit.
         witness_components: the components of these masters.
         in_maintenance: the hosts that the run leaves alone, each with the time since when it is out.
+        nodes_to_configure: the nodes that get the settings of the inventory.
+        rebuilds_runtime: those of them whose container runtime starts again without data.
     """
 
     topology: Topology
@@ -83,6 +85,8 @@ class PreflightFacts:
     witnesses: Mapping[str, Mapping[str, str]] = dataclasses.field(default_factory=dict)
     witness_components: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
     in_maintenance: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    nodes_to_configure: Sequence[str] = ()
+    rebuilds_runtime: Sequence[str] = ()
 
     def list_hosts_with(self, component: str) -> tuple[str, ...]:
         """Return the observed hosts and the witnesses that have a component."""

@@ -69,7 +69,7 @@ def _check_settings(facts: UpgradeFacts) -> Iterator[Obstacle]:
     for setting in facts.settings:
         where = f"pool {setting['pool']}" if setting["pool"] else show_hosts(setting["hosts"])
         remedy = "Remove it from the inventory. The release notes of Kubernetes say what replaces it"
-        yield Obstacle(f"setting:{setting['name']}", f"{where}: {setting['what']}", remedy, setting["prevents_start"])
+        yield Obstacle(f"setting:{setting['name']}", f"{where}: {setting['what']}", remedy, setting["is_error"])
 
 
 def _check_apis(facts: UpgradeFacts) -> Iterator[Obstacle]:

@@ -138,8 +138,7 @@ def _check_cloud_setup(system: System) -> Iterator[PreflightFinding]:
 def _check_service_route(facts: PreflightFacts, host: Host, routes: Sequence[str]) -> Iterator[PreflightFinding]:
     """Check that the host has a route to the Service network.
 
-    The kernel looks for a route before the rules of kube-proxy replace the address. Another routing table may have one,
-    so this only warns.
+    The kernel looks for a route before the rules of kube-proxy replace the address. Only a new host reports its routes.
     """
     if not routes or "own_proxy" in host["kinds"]:
         return
@@ -149,7 +148,7 @@ def _check_service_route(facts: PreflightFacts, host: Host, routes: Sequence[str
             yield PreflightFinding(
                 f"It has no default route, and none for the Service network {services}. So API servers and pods with hostNetwork would reach "
                 "no Service, such as a webhook. Add one, see docs/downloads.md#route-the-service-network.",
-                WARNING,
+                ERROR if facts.applies_inventory else WARNING,
             )
 
 

@@ -61,6 +61,7 @@ class ParsedInventory:
         other_installer_settings: for each host, the settings that it has for other installers.
         problems: the problems with all other variables.
         warnings: what may be a mistake.
+        ineffective: valid variables that are set for hosts on which nothing reads them.
     """
 
     inventory: Inventory
@@ -69,6 +70,7 @@ class ParsedInventory:
     other_installer_settings: Mapping[str, Mapping[str, Any]]
     problems: list[Problem]
     warnings: list[str]
+    ineffective: list[Problem]
 
 
 @dataclasses.dataclass
@@ -174,9 +176,10 @@ class InventoryReader:
             problems += [Problem(what=what, remedy=remedy, hosts=(name,)) for what, remedy in host.problems]
             host_warnings.update(host.warnings)
         warnings = [*self._warn_about_unknown(checked.doubtful), *sorted(host_warnings)]
+        ineffective: list[Problem] = []
         if not self._is_repeated_read:
             warnings += self._find_cut_values(common)
-            warnings += _scopes.find_ignored(inventory, written=written, common=written[CONTROL_NODE])
+            ineffective += _scopes.find_ignored(inventory, written=written, common=written[CONTROL_NODE])
         given = {name: host.given for name, host in readings.items()}
         all_readings = {CONTROL_NODE: control_node, **readings}
         return ParsedInventory(
@@ -186,6 +189,7 @@ class InventoryReader:
             other_installer_settings={name: host.other_installer_settings for name, host in readings.items()},
             problems=[*problems, *checked.problems],
             warnings=warnings,
+            ineffective=ineffective,
         )
 
     def _build_inventory(

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem, show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 
 CONTROL_NODE = "the control node"
@@ -62,8 +62,8 @@ def is_read_by_control_node(name: str) -> bool:
 
 def find_ignored(
     inventory: Inventory, *, written: Mapping[str, Mapping[str, Any]], common: Mapping[str, Any]
-) -> Iterator[str]:
-    """Yield a warning for each such variable. None shows a value, which may be a secret.
+) -> Iterator[Problem]:
+    """Yield a problem for each such variable. None shows a value, which may be a secret.
 
     Args:
         inventory: has the values.
@@ -98,9 +98,9 @@ def find_ignored(
             if id(written[host][name]) not in sources and inventory.get_option(host, name) not in values
         ]
         if ignored:
-            yield f"{name} of {show_hosts(ignored)} has no effect, because it is read on {scope.readers}. Set it in group_vars/all.yml."
+            what = f"{name} has no effect there, because it is read on {scope.readers}"
+            yield Problem(what, "Set it in group_vars/all.yml", hosts=tuple(ignored), effect=Effect.INEFFECTIVE)
         elif scope.once and any(value != values[0] for value in values):
-            yield (
-                f"{name} differs between the {scope.readers}, but one of them decides for the whole cluster. "
-                f"Set it in group_vars/all.yml, and not for {show_hosts(hosts)}."
-            )
+            what = f"{name} differs between the {scope.readers}, but one of them decides for the whole cluster"
+            remedy = f"Set it in group_vars/all.yml, and not for {show_hosts(hosts)}"
+            yield Problem(what, remedy, hosts=tuple(hosts), effect=Effect.INEFFECTIVE)

@@ -13,12 +13,13 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem, show
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _container_runtime
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variables import DeclaredVariables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _program_settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _containerd_rules
 
 TEMPLATE_SUFFIX = "_template"
 UNIT_TEMPLATES = "node_unit_templates"
@@ -91,9 +92,11 @@ def find_problems(
     yield from _check_artifact_source(settings, installs=installs)
 
 
-def _make_problems(host: str, findings: Iterable[tuple[str, str]]) -> Iterator[Problem]:
+def _make_problems(
+    host: str, findings: Iterable[tuple[str, str]], effect: Effect = Effect.UNUSABLE
+) -> Iterator[Problem]:
     for what, remedy in findings:
-        yield Problem(what=what, remedy=remedy, hosts=(host,))
+        yield Problem(what=what, remedy=remedy, hosts=(host,), effect=effect)
 
 
 def _check_container_runtime(settings: InventorySettings, versions: Mapping[str, str]) -> Iterator[Problem]:
@@ -109,6 +112,10 @@ def _check_container_runtime(settings: InventorySettings, versions: Mapping[str,
     for host, values in settings.select_variables(("container_runtime_name",)):
         findings = _container_runtime.find_version_problems(values["container_runtime_name"], versions)
         yield from _make_problems(host, findings)
+    for host, values in settings.select_variables(("container_runtime_name", _containerd_rules.VARIABLE)):
+        if values["container_runtime_name"] == _container_runtime.CONTAINERD:
+            findings = _containerd_rules.find_problems(values[_containerd_rules.VARIABLE])
+            yield from _make_problems(host, findings, Effect.INEFFECTIVE)
 
 
 def _check_encryption(settings: InventorySettings) -> Iterator[Problem]:
@@ -155,7 +162,7 @@ def _check_component_settings(settings: InventorySettings) -> Iterator[Problem]:
             if isinstance(value, Mapping):
                 if (name, id(value)) not in findings:
                     findings[name, id(value)] = list(_program_settings.find_problems(name, value))
-                yield from _make_problems(host, findings[name, id(value)])
+                yield from _make_problems(host, findings[name, id(value)], Effect.NO_START)
 
 
 def _imports_archives(settings: InventorySettings, host: str) -> bool:

@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Iterable
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _inventory_drift, _symptoms
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._checks import CHECKS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
@@ -48,6 +48,9 @@ def run_checks(facts: ClusterFacts) -> list[StatusFinding]:
         what = f"the cluster is lost. {lost[0].what}"
         return [StatusFinding(BROKEN, INVENTORY, what, command, tuple(facts.hosts), check="inventory")]
     if facts.hosts and all(host.is_empty for host in facts.hosts.values()):
+        if foreign := tuple(name for name, host in facts.hosts.items() if host.has_other_installation):
+            finding = _inventory_drift.report_other_installation(facts, foreign, state=BROKEN)
+            return [dataclasses.replace(finding, check="inventory")]
         # A run with a limit knows nothing about the other hosts.
         has_all_hosts = facts.hosts.keys() == facts.topology["hosts"].keys()
         what = "the cluster is not built yet" if has_all_hosts else f"nothing is installed on {show_hosts(facts.hosts)}"

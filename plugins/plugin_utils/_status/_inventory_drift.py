@@ -45,12 +45,23 @@ def check_inventory(facts: ClusterFacts) -> Iterator[StatusFinding]:
 def _check_installed(facts: ClusterFacts) -> Iterator[StatusFinding]:
     site = format_playbook(facts, "site")
     reported = facts.get_broken_hosts(ETCD, NODES)
-    new_hosts = tuple(name for name, host in facts.hosts.items() if host.is_empty and name not in reported)
-    if new_hosts:
+    empty = [name for name, host in facts.hosts.items() if host.is_empty and name not in reported]
+    if foreign := tuple(name for name in empty if facts.hosts[name].has_other_installation):
+        yield report_other_installation(facts, foreign, state=WARNING)
+    if new_hosts := tuple(name for name in empty if name not in foreign):
         what = f"{show_hosts(new_hosts)} {conjugate_be(new_hosts)} in the inventory, but not built yet"
         yield StatusFinding(WARNING, INVENTORY, what, site, new_hosts)
     for component, names in group_hosts(_find_missing_components(facts)).items():
         yield StatusFinding(WARNING, INVENTORY, f"{component} is not installed yet on {show_hosts(names)}", site, names)
+
+
+def report_other_installation(facts: ClusterFacts, hosts: tuple[str, ...], *, state: str) -> StatusFinding:
+    """Report hosts that the playbook site would refuse."""
+    what = (
+        f"another installer's kubelet or containerd runs on {show_hosts(hosts)}. "
+        "The playbook adopt takes over a cluster of kubeadm, after a survey"
+    )
+    return StatusFinding(state, INVENTORY, what, format_playbook(facts, "adopt_survey"), hosts)
 
 
 def _find_missing_components(facts: ClusterFacts) -> Iterator[tuple[str, str]]:

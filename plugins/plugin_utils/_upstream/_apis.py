@@ -9,6 +9,7 @@ tests/new_version/apis.py generates the tables. They lack the core group, which 
 from __future__ import annotations
 
 import dataclasses
+import functools
 import json
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -16,6 +17,25 @@ from pathlib import Path
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 
 DIRECTORY = Path(__file__).parent / "apis"
+
+CORE_RESOURCES = (
+    "configmaps",
+    "endpoints",
+    "events",
+    "limitranges",
+    "namespaces",
+    "nodes",
+    "persistentvolumeclaims",
+    "persistentvolumes",
+    "pods",
+    "podtemplates",
+    "replicationcontrollers",
+    "resourcequotas",
+    "secrets",
+    "serviceaccounts",
+    "services",
+)
+"""The tables leave this group out, because it does not change."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,3 +68,21 @@ def load(version: str) -> ApiTable | None:
     """Return the table of this minor version, if the collection has one."""
     path = get_path(version)
     return ApiTable(json.loads(path.read_bytes())) if path.is_file() else None
+
+
+@functools.cache
+def list_resources() -> frozenset[str]:
+    """Return the resources that any version with a table stores, as PLURAL or PLURAL.GROUP."""
+    resources = set(CORE_RESOURCES)
+    for path in DIRECTORY.glob("*.json"):
+        for api_version, kinds in json.loads(path.read_bytes()).items():
+            group = api_version.partition("/")[0]
+            resources.update(f"{_pluralize(kind.lower())}.{group}" for kind in kinds)
+    # Both groups store their Events under the name of the core group.
+    return frozenset(resources - {"events.events.k8s.io"})
+
+
+def _pluralize(kind: str) -> str:
+    if kind.endswith("y"):
+        return kind[:-1] + "ies"
+    return kind + ("es" if kind.endswith("s") else "s")

@@ -12,6 +12,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _authentication_rules
+
 AUDIT_POLICY = "audit-policy"
 AUTHENTICATION = "authentication"
 POD_SECURITY = "PodSecurity"
@@ -22,6 +25,17 @@ Findings = Iterator[tuple[str, str]]
 
 _AUDIT_LEVELS = ("Metadata", "None", "Request", "RequestResponse")
 _AUDIT_STAGES = ("RequestReceived", "ResponseStarted", "ResponseComplete", "Panic")
+_ENFORCEMENTS = (
+    "pods",
+    "none",
+    "kube-reserved",
+    "kube-reserved-compressible",
+    "system-reserved",
+    "system-reserved-compressible",
+)
+_LOG_FORMATS = ("text", "json")
+_PROXY_SYNC_SECONDS = 30
+_SCORING_STRATEGIES = ("LeastAllocated", "MostAllocated", "RequestedToCapacityRatio")
 _SECURITY_LEVELS = ("privileged", "baseline", "restricted")
 _SECURITY_MODES = ("enforce", "audit", "warn")
 _SECURITY_VERSION = re.compile(r"latest|v1\.(0|[1-9]\d*)")
@@ -39,7 +53,11 @@ WORDS: Mapping[str, Mapping[str, Sequence[str]]] = {
         "rules.*.level": _AUDIT_LEVELS,
         "rules.*.omitStages.*": _AUDIT_STAGES,
     },
-    AUTHENTICATION: {"apiVersion": _list_versions("apiserver.config.k8s.io"), "kind": ("AuthenticationConfiguration",)},
+    AUTHENTICATION: {
+        "apiVersion": _list_versions("apiserver.config.k8s.io"),
+        "kind": ("AuthenticationConfiguration",),
+        "jwt.*.issuer.audienceMatchPolicy": ("MatchAny",),
+    },
     EVENT_RATE_LIMIT: {
         "apiVersion": ("eventratelimit.admission.k8s.io/v1alpha1",),
         "kind": ("Configuration",),
@@ -50,11 +68,65 @@ WORDS: Mapping[str, Mapping[str, Sequence[str]]] = {
         "kind": ("PodSecurityConfiguration",),
         **{f"defaults.{mode}": _SECURITY_LEVELS for mode in _SECURITY_MODES},
     },
-    "kube-proxy": {"apiVersion": ("kubeproxy.config.k8s.io/v1alpha1",), "kind": ("KubeProxyConfiguration",)},
-    "kube-scheduler": {"apiVersion": ("kubescheduler.config.k8s.io/v1",), "kind": ("KubeSchedulerConfiguration",)},
-    "kubelet": {"apiVersion": ("kubelet.config.k8s.io/v1beta1",), "kind": ("KubeletConfiguration",)},
+    "kube-proxy": {
+        "apiVersion": ("kubeproxy.config.k8s.io/v1alpha1",),
+        "kind": ("KubeProxyConfiguration",),
+        "detectLocalMode": ("ClusterCIDR", "NodeCIDR", "BridgeInterface", "InterfaceNamePrefix"),
+        "logging.format": _LOG_FORMATS,
+        "mode": ("iptables", "ipvs", "nftables"),
+    },
+    "kube-scheduler": {
+        "apiVersion": ("kubescheduler.config.k8s.io/v1",),
+        "kind": ("KubeSchedulerConfiguration",),
+        "leaderElection.resourceLock": ("leases",),
+        "profiles.*.pluginConfig.*.args.scoringStrategy.type": _SCORING_STRATEGIES,
+    },
+    "kubelet": {
+        "apiVersion": ("kubelet.config.k8s.io/v1beta1",),
+        "kind": ("KubeletConfiguration",),
+        "authorization.mode": ("Webhook", "AlwaysAllow"),
+        "configMapAndSecretChangeDetectionStrategy": ("Watch", "Cache", "Get"),
+        "cpuManagerPolicy": ("none", "static"),
+        "enforceNodeAllocatable.*": _ENFORCEMENTS,
+        "hairpinMode": ("promiscuous-bridge", "hairpin-veth", "none"),
+        "logging.format": _LOG_FORMATS,
+        "memoryManagerPolicy": ("None", "Static"),
+        "memorySwap.swapBehavior": ("NoSwap", "LimitedSwap"),
+        "registerWithTaints.*.effect": ("NoSchedule", "PreferNoSchedule", "NoExecute"),
+        "tlsMinVersion": ("VersionTLS13", "VersionTLS12", "VersionTLS11", "VersionTLS10"),
+        "topologyManagerPolicy": ("none", "best-effort", "restricted", "single-numa-node"),
+        "topologyManagerScope": ("container", "pod"),
+    },
 }
 """For each file of a schema, the allowed words by their path. A star stands for each item of a list."""
+
+RANGES: Mapping[str, Mapping[str, tuple[int, int | None]]] = {
+    "kube-proxy": {
+        "conntrack.maxPerCore": (0, None),
+        "conntrack.min": (0, None),
+        "iptables.masqueradeBit": (0, 31),
+        "nftables.masqueradeBit": (0, 31),
+        "oomScoreAdj": (-1000, 1000),
+    },
+    "kube-scheduler": {
+        "parallelism": (1, None),
+        "percentageOfNodesToScore": (0, 100),
+        "podInitialBackoffSeconds": (1, None),
+        "profiles.*.percentageOfNodesToScore": (0, 100),
+    },
+    "kubelet": {
+        **dict.fromkeys(("eventBurst", "eventRecordQPS", "kubeAPIBurst", "kubeAPIQPS"), (0, None)),
+        **dict.fromkeys(("maxOpenFiles", "maxPods", "podsPerCore", "registryBurst", "registryPullQPS"), (0, None)),
+        "containerLogMaxFiles": (2, None),
+        "containerLogMaxWorkers": (1, None),
+        "imageGCHighThresholdPercent": (0, 100),
+        "imageGCLowThresholdPercent": (0, 100),
+        "maxParallelImagePulls": (1, None),
+        "oomScoreAdj": (-1000, 1000),
+        "readOnlyPort": (0, 65535),
+    },
+}
+"""Likewise the smallest and the largest number."""
 
 
 def find_problems(file: str, config: Mapping[str, Any], *, place: str) -> Findings:
@@ -63,7 +135,14 @@ def find_problems(file: str, config: Mapping[str, Any], *, place: str) -> Findin
         for word_place, word in _select(config, path.split("."), place=place):
             if word and isinstance(word, str) and word not in words:
                 yield f"{word_place} has a value that is outdated or unknown", f"Write {' or '.join(words)}"
-    if file == AUDIT_POLICY:
+    yield from _check_ranges(RANGES.get(file, {}), config, place=place)
+    if file == AUTHENTICATION:
+        yield from _authentication_rules.find_problems(config, place=place)
+    elif file == "kube-proxy":
+        yield from _check_proxy(config, place=place)
+    elif file == "kube-scheduler":
+        yield from _check_scheduler(config, place=place)
+    elif file == AUDIT_POLICY:
         yield from _check_audit_policy(config, place=place)
         yield from _check_audit_targets(config, place=place)
     elif file == POD_SECURITY:
@@ -86,6 +165,35 @@ def _select(value: Any, path: Sequence[str], *, place: str) -> Iterator[tuple[st
 def _select_mappings(config: Mapping[str, Any], path: str, *, place: str) -> list[tuple[str, Mapping[str, Any]]]:
     selected = _select(config, path.split("."), place=place)
     return [(item_place, item) for item_place, item in selected if isinstance(item, Mapping)]
+
+
+def _check_ranges(ranges: Mapping[str, tuple[int, int | None]], config: Mapping[str, Any], *, place: str) -> Findings:
+    for path, (low, high) in ranges.items():
+        for number_place, number in _select(config, path.split("."), place=place):
+            if type(number) is int and (number < low or (high is not None and number > high)):
+                allowed = f"at least {low}" if high is None else f"a number from {low} to {high}"
+                yield f"{number_place} is out of range", f"Write {allowed}"
+
+
+def _check_proxy(config: Mapping[str, Any], *, place: str) -> Findings:
+    # kube-proxy checks only the section of its mode, and the collection may choose that.
+    for section_place, section in _select_mappings(config, str(config.get("mode")), place=place):
+        longest = _duration.parse_seconds(str(section.get("syncPeriod"))) or _PROXY_SYNC_SECONDS
+        if _duration.parse_seconds(str(section.get("minSyncPeriod"))) > longest:
+            yield f"{section_place}.minSyncPeriod is longer than its syncPeriod", "Set both, with a longer syncPeriod"
+    for item_place, network in _select(config, ["nodePortAddresses", "*"], place=place):
+        if isinstance(network, str) and re.fullmatch(r"[\d.]+|[\da-f]*:[\da-f:]*", network):
+            yield f"{item_place} is an address, and not a network", "Add its prefix length, such as /32"
+
+
+def _check_scheduler(config: Mapping[str, Any], *, place: str) -> Findings:
+    names = [profile.get("schedulerName") for _place, profile in _select_mappings(config, "profiles.*", place=place)]
+    if len(names) > 1 and (not all(names) or len(set(map(str, names))) < len(names)):
+        yield f"{place}.profiles do not have a schedulerName of their own", "Name each, and one default-scheduler"
+    first = config.get("podInitialBackoffSeconds", 1)
+    longest = config.get("podMaxBackoffSeconds", 10)
+    if type(first) is int and type(longest) is int and first > longest:
+        yield f"{place}.podInitialBackoffSeconds is above podMaxBackoffSeconds", "Set both, with a larger maximum"
 
 
 def _check_audit_policy(policy: Mapping[str, Any], *, place: str) -> Findings:

@@ -10,10 +10,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, show_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _text_formats
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _kubelet_rules, _text_formats
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream._validation import Mistake
 
 CONFIG = "workers_kubelet_config"
@@ -65,12 +65,16 @@ def check_kubelet(
             yield Mistake(
                 f"{flag} in {FLAGS} replaces all of {key}, and so turns off {lost}",
                 f"Name them in the flag too, or move its values to {key} in {CONFIG}",
+                # The user may mean to turn off a default, but not a value of the inventory.
+                Effect.INEFFECTIVE if _find_lost(merge({}, config).get(key) or (), flags[flag]) else None,
             )
     if not flags.get("eviction-hard"):
         yield from _check_thresholds(config, merges_eviction=merges_eviction)
     yield from _check_grace_periods(in_file)
     yield from _check_soft_thresholds(flags, in_file)
     yield from _check_image_collection(flags, in_file)
+    for what, remedy in _kubelet_rules.find_problems(flags, in_file):
+        yield Mistake(f"in {CONFIG}, {what}, so kubelet would not start", remedy, Effect.NO_START)
 
 
 def check_etcd(flags: Mapping[str, Any]) -> Iterator[Mistake]:
@@ -79,7 +83,7 @@ def check_etcd(flags: Mapping[str, Any]) -> Iterator[Mistake]:
         yield Mistake(
             "etcd_flags allows only TLS 1.3, but etcd does not start with this and cipher-suites",
             "Add cipher-suites: null",
-            is_error=True,
+            Effect.NO_START,
         )
     gates = flags.get("feature-gates")
     if not gates or isinstance(gates, Mapping):
@@ -98,7 +102,7 @@ def _check_thresholds(config: Mapping[str, Any], *, merges_eviction: bool) -> It
     if config.get(MERGE, merges_eviction and bool(thresholds)):
         if kept := [name for name in DEFAULT_THRESHOLDS if name in thresholds and thresholds[name] is None]:
             what = f"evictionHard in {CONFIG} has null for {', '.join(kept)}, so kubelet uses its default"
-            yield Mistake(what, "To turn a threshold off, write 0%")
+            yield Mistake(what, "To turn a threshold off, write 0%", Effect.INEFFECTIVE)
     elif lost := [name for name in DEFAULT_THRESHOLDS if name not in thresholds]:
         yield Mistake(
             f"evictionHard in {CONFIG} turns off the thresholds that it does not name: {', '.join(lost)}",
@@ -113,7 +117,7 @@ def _check_grace_periods(config: Mapping[str, Any]) -> Iterator[Mistake]:
         yield Mistake(
             f"{CRITICAL_PERIOD} in {CONFIG} is longer than {GRACE_PERIOD}, so kubelet would not start",
             f"Set {GRACE_PERIOD} to the time for all pods, which includes that for critical ones",
-            is_error=True,
+            Effect.NO_START,
         )
     elif total and CRITICAL_PERIOD not in config:
         # A default would shorten the time of the other pods, and restart kubelet in running clusters.
@@ -131,7 +135,7 @@ def _check_soft_thresholds(flags: Mapping[str, Any], config: Mapping[str, Any]) 
         yield Mistake(
             f"the soft eviction threshold {', '.join(map(show_name, signals))} has no grace period, so kubelet would not start",
             f"Add it to evictionSoftGracePeriod in {CONFIG}, with a duration such as 1m30s",
-            is_error=True,
+            Effect.NO_START,
         )
 
 
@@ -152,7 +156,7 @@ def _check_image_collection(flags: Mapping[str, Any], config: Mapping[str, Any])
         yield Mistake(
             f"imageGCLowThresholdPercent ({low}) is not below imageGCHighThresholdPercent ({high}), so kubelet would not start",
             f"Set both in {CONFIG}",
-            is_error=True,
+            Effect.NO_START,
         )
 
 

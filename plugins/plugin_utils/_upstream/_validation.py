@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: compares the flags and the configuration of one program with its schema.
 
-A wrong type is an error, because the program does not start with it. An unknown name is only a warning, because another
-patch release or a build of the user may know it. No message repeats a text, which may be a secret.
+An unknown name is only a warning if the schema is of another minor version, or the program is a build of the user.
+No message repeats a text, which may be a secret.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, show_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import (
     _config_files,
     _repeated_flags,
@@ -33,18 +33,17 @@ MIN_SIMILARITY = 0.8
 
 @dataclasses.dataclass(frozen=True)
 class Mistake:
-    """What is wrong with a setting. If it is not an error, it is a warning.
+    """What is wrong with a setting.
 
     Attributes:
+        effect: None for a warning, if the setting may be right.
         name: the flag, gate or key, if the schema lacks or locks it.
-        prevents_start: whether the official program does not start with it.
     """
 
     what: str
     remedy: str
-    is_error: bool = False
+    effect: Effect | None = None
     name: str = ""
-    prevents_start: bool = False
 
 
 class Validator:
@@ -68,7 +67,7 @@ class Validator:
             texts = _repeated_flags.list_values(name, value)
             if len(texts) > 1 and not all(texts):
                 what = f"{place} has an empty item, as from an environment variable that is not set"
-                yield Mistake(what, "Give it a value, or take it out", is_error=True)
+                yield Mistake(what, "Give it a value, or take it out", Effect.NO_START)
             for text in filter(None, texts):
                 yield from self._validate_flag(name, text, place=place)
 
@@ -77,8 +76,8 @@ class Validator:
         yield from self._validate_value(config, self._config, place=variable)
         for what, remedy in _config_files.find_problems(self._file, config, place=variable):
             # Another version may know more words.
-            is_certain = self._schema.describes(self._version)
-            yield Mistake(f"{what}, so {self._title} would not start", remedy, is_error=is_certain)
+            effect = Effect.NO_START if self._schema.describes(self._version) else None
+            yield Mistake(f"{what}, so {self._title} would not start", remedy, effect)
         gates = config.get("featureGates")
         if "featureGates" in self._config and isinstance(gates, Mapping):
             for name, value in gates.items():
@@ -135,7 +134,8 @@ class Validator:
         if not text_format.accepts(value):
             yield self._report_type(place, text_format.description, remedy=f"Write it like {text_format.example}")
         elif text_format != _text_formats.DURATION and _text_formats.is_fraction_of_byte(resource, value):
-            yield Mistake(f"{place} ends with m, which means thousandths of a byte", "For mebibytes, write Mi")
+            what = f"{place} ends with m, which means thousandths of a byte"
+            yield Mistake(what, "For mebibytes, write Mi", Effect.INEFFECTIVE)
 
     def _validate_gates_flag(self, text: str, *, place: str) -> Iterator[Mistake]:
         for item in filter(None, text.split(",")):
@@ -154,7 +154,7 @@ class Validator:
             yield self._report_unknown(name, place=place, remedy=_suggest(name, gates))
         elif gates[name] not in (None, is_on):
             what = f"{place} is locked to {json.dumps(gates[name])} in {self._title}, which does not start with it"
-            yield Mistake(what, "Remove it", name=name, prevents_start=True)
+            yield Mistake(what, "Remove it", Effect.NO_START if self._schema.describes(self._version) else None, name)
 
     def _validate_value(self, value: Any, expected: Any, *, place: str) -> Iterator[Mistake]:
         if value is None:
@@ -187,13 +187,13 @@ class Validator:
         return f"{self._program.name} {self._schema.version}"
 
     def _report_type(self, place: str, needed: str, *, remedy: str) -> Mistake:
-        return Mistake(f"{place} is not {needed}, so {self._program.name} would not start", remedy, is_error=True)
+        return Mistake(f"{place} is not {needed}, so {self._program.name} would not start", remedy, Effect.NO_START)
 
     def _report_unknown(self, name: str, *, place: str, remedy: str, is_ignored: bool = False) -> Mistake:
         if self._schema.describes(self._version):
-            effect = "ignores it" if is_ignored else "does not start with it"
-            what = f"{place} is unknown to {self._title}, which {effect}"
-            return Mistake(what, remedy or "Remove it", name=name, prevents_start=not is_ignored)
+            reaction = "ignores it" if is_ignored else "does not start with it"
+            what = f"{place} is unknown to {self._title}, which {reaction}"
+            return Mistake(what, remedy or "Remove it", Effect.INEFFECTIVE if is_ignored else Effect.NO_START, name)
         return Mistake(
             f"{place} is unknown to {self._title}, and the collection has no schema of {self._version}",
             remedy or "Check that this version knows it",

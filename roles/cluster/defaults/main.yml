@@ -169,6 +169,7 @@ __cluster_playbook: {}  # what the playbook says about itself, see the module to
 __cluster_installs: false  # whether the playbook installs binaries. Others do not need their directory
 __cluster_saves_keys: false  # whether it saves an archive of the keys. Others do not need its passphrase
 __cluster_manifests: true  # whether the manifests of the inventory are read and checked
+__cluster_refuses: ineffective  # the mildest problem of a setting that stops the run, see the module topology
 __cluster_lock: true  # false: other runs may work on the cluster meanwhile
 __cluster_needs: ""  # the kind of host that a playbook works on, if it has no plan that is verified
 __cluster_observes: ""  # the stage observe sets the kind of host that it needs

@@ -4,6 +4,7 @@
     installs: "{{ __cluster_installs }}"
     saves_keys: "{{ __cluster_saves_keys }}"
     manifests: "{{ __cluster_manifests }}"
+    refuses: "{{ __cluster_refuses }}"
     expelled: "{{ __cluster_expelled }}"
     # The stage observe finds the addresses that the inventory lacks. Playbooks without it need them now.
     addresses: "{{ __cluster_addresses }}"

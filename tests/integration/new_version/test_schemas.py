@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import (
     _partial_settings,
@@ -66,7 +67,9 @@ def test_schema_has_all_that_the_help_documents() -> None:
 )
 def test_types_of_flags(flag: str) -> None:
     for value in VALUES:
-        is_refused = any(mistake.is_error for mistake in make_validator("kubelet").validate_flags({flag: value}))
+        is_refused = any(
+            mistake.effect is Effect.NO_START for mistake in make_validator("kubelet").validate_flags({flag: value})
+        )
         done = run("kubelet", f"--{flag}={format_flag_value(value)}", "--help")
         assert is_refused == (done.returncode != 0), value
 
@@ -93,10 +96,13 @@ def test_types_of_keys(name: str, path: str, tmp_path: Path) -> None:
             config = {key: config}
         mistakes = list(make_validator(name).validate_config(config))
         log = read_config(name, config, tmp_path)
-        assert any(mistake.is_error for mistake in mistakes) == bool(
+        assert any(mistake.effect is Effect.NO_START for mistake in mistakes) == bool(
             re.search("cannot unmarshal|quantities must", log)
         ), (value, log)
-        assert any(not mistake.is_error for mistake in mistakes) == ("unknown field" in log), (value, log)
+        assert any(mistake.effect is Effect.INEFFECTIVE for mistake in mistakes) == ("unknown field" in log), (
+            value,
+            log,
+        )
 
 
 @pytest.mark.parametrize(

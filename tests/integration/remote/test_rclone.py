@@ -119,7 +119,7 @@ def fetch(folder, **variables):
     }
     settings = _value_checks.InventorySettings(values, values, _expressions.load_declared_variables())
     return _remote_state.fetch(
-        _reader.ParsedInventory(Inventory({"masters": ["m1"]}, values, {}, defaults), settings, {}, {}, [], []),
+        _reader.ParsedInventory(Inventory({"masters": ["m1"]}, values, {}, defaults), settings, {}, {}, [], [], []),
         directory=str(folder),
     )
 

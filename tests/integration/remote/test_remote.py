@@ -147,7 +147,7 @@ def test_master_that_leaves_opens_the_remote_for_the_last_time(store, anna):
 
     def run_with(**groups):
         settings = _value_checks.InventorySettings(values, values, _expressions.load_declared_variables())
-        read = _reader.ParsedInventory(Inventory(groups, values, {}, defaults), settings, {}, {}, [], [])
+        read = _reader.ParsedInventory(Inventory(groups, values, {}, defaults), settings, {}, {}, [], [], [])
         remote, _warnings, problems = _remote_state.fetch(read, directory=str(anna.directory))
         assert not problems
         return dataclasses.replace(anna, owner=remote["owner"])

@@ -22,6 +22,8 @@ TEMPLATES = {
     "masters_pool_approver_unit_template": "/etc/systemd/system/pool-approver.service",
     "workers_system_slice_template": "/etc/systemd/system/system.slice.d/00-kubernetes.conf",
 }
+# No official program has the drawn flags.
+OWN_BUILD = {"artifacts_extra": {"kubernetes": {"official": False}}}
 
 SHOW_JUDGED = """
 import json, pathlib
@@ -49,7 +51,7 @@ def draw_cluster(folder, seed):
     cluster = Cluster(folder / "cluster")
     cluster.add_workers(3)
     writer = expressions.Writer(seed, folder / "templates")
-    cluster.variables |= expressions.USER_VARIABLES
+    cluster.variables |= expressions.USER_VARIABLES | OWN_BUILD
     cluster.variables["workers_kubelet_flags"] = writer.draw_flags("workers", ["user", "workers", "etcd", "cluster"])
     # The check replaces a variable that needs the defaults of its role. So most have none of them.
     sources = [["etcd"], ["addons", "user"], ["workers", "nowhere"], ["cluster"], ["masters"], ["masters", "etcd"]]
@@ -177,6 +179,7 @@ def test_template_may_name_the_variable_of_another_role_and_default_keeps_its_me
     lines = "# {{ etcd_snapshot_keep }} {{ container_runtime_socket }} {{ etcd_ready_timeout | default('unset') }}\n"
     template.write_text("{% include 'masters/templates/kube-scheduler.service.j2' %}" + lines)
     cluster.variables |= {
+        **OWN_BUILD,
         "masters_scheduler_unit_template": str(template),
         "masters_scheduler_flags": {"drawn-1": "{{ etcd_snapshot_keep | default(3) }}"},
         # The check cannot compute it, so nothing replaces it.

@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     Refusal,
     SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _host_settings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 HEALTH_CONDITIONS = [{"path": "/livez"}, {"path": "/readyz"}, {"path": "/healthz"}]
@@ -100,7 +100,7 @@ def survey_admission(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Su
     """Import the admission plugins with their settings, so that the same pods are admitted after the adoption."""
     enabled = ",".join(host.get_flags(API_SERVER).get("enable-admission-plugins", ()))
     enabled_plugins = enabled.split(",") if enabled else None
-    yield ImportedSetting(_flag_checks.API_SERVER, {"enable-admission-plugins": enabled_plugins})
+    yield ImportedSetting(_host_settings.API_SERVER, {"enable-admission-plugins": enabled_plugins})
     yield ImportedSetting("masters_pod_security_level", "privileged")
 
     document = host.get_file(API_SERVER, "admission-control-config-file") or {}
@@ -136,7 +136,7 @@ def survey_audit(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Survey
     destination = "the journal" if logs_to_stdout else new_path
     yield Difference(f"The audit log moves from {show(old_path)} to {destination}. Update your log collector.")
     if logs_to_stdout:
-        yield ImportedSetting(_flag_checks.API_SERVER, {"audit-log-path": "-"})
+        yield ImportedSetting(_host_settings.API_SERVER, {"audit-log-path": "-"})
     elif not all(host.get_flag(API_SERVER, f"audit-log-max{limit}") for limit in ("age", "backup", "size")):
         yield Difference(
             "Audit logs are kept for 30 days, in 10 files of 100 MB, unless the flags audit-log-max* say otherwise."

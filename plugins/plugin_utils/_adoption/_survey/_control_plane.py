@@ -26,7 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     Refusal,
     SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _host_settings
 
 API_SERVER_PKI_FILES = {
     "client-ca-file": "ca.crt",
@@ -95,14 +95,14 @@ def survey_api_server(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Su
     upstream_defaults: dict[str, Any] = {"service-account-extend-token-expiration": True}
     if issuer != default_issuer:
         upstream_defaults["api-audiences"] = issuer
-    yield ImportedSetting(_flag_checks.API_SERVER, upstream_defaults)
+    yield ImportedSetting(_host_settings.API_SERVER, upstream_defaults)
 
     files = {flag: f"{PKI}/{name}" for flag, name in API_SERVER_PKI_FILES.items()}
     yield from _check_static_pod(host, API_SERVER, host_paths=files.values())
     yield from _flags.import_flags(
         API_SERVER,
         host.get_flags(API_SERVER),
-        variable=_flag_checks.API_SERVER,
+        variable=_host_settings.API_SERVER,
         required={**files, "advertise-address": host.address, "etcd-servers-overrides": ""},
         defaults={**API_SERVER_DEFAULTS, "service-account-issuer": default_issuer},
         handled="|".join(API_SERVER_HANDLED_FLAGS),
@@ -129,9 +129,9 @@ def survey_controller_manager(cluster: KubeadmCluster, host: KubeadmHost) -> Ite
     if controllers != ["*"]:
         yield ImportedSetting("masters_controllers", controllers)
     if "allocate-node-cidrs" not in flags:
-        yield ImportedSetting(_flag_checks.CONTROLLERS, {"allocate-node-cidrs": False})
+        yield ImportedSetting(_host_settings.CONTROLLERS, {"allocate-node-cidrs": False})
     if not cluster.pod_networks:
-        yield ImportedSetting(_flag_checks.CONTROLLERS, {"cluster-cidr": None})
+        yield ImportedSetting(_host_settings.CONTROLLERS, {"cluster-cidr": None})
 
     files = {flag: f"{PKI}/{name}" for flag, name in CONTROLLER_MANAGER_PKI_FILES.items()}
     for flag in KUBECONFIG_FLAGS:
@@ -139,12 +139,12 @@ def survey_controller_manager(cluster: KubeadmCluster, host: KubeadmHost) -> Ite
     host_paths = list(files.values())
     if "flex-volume-plugin-dir" in flags:
         host_paths.append(host.get_flag(CONTROLLERS, "flex-volume-plugin-dir").rstrip("/"))
-        yield ImportedSetting(_flag_checks.CONTROLLERS, {"flex-volume-plugin-dir": host_paths[-1]})
+        yield ImportedSetting(_host_settings.CONTROLLERS, {"flex-volume-plugin-dir": host_paths[-1]})
     yield from _check_static_pod(host, CONTROLLERS, host_paths=host_paths)
     yield from _flags.import_flags(
         CONTROLLERS,
         flags,
-        variable=_flag_checks.CONTROLLERS,
+        variable=_host_settings.CONTROLLERS,
         required=files,
         defaults=CONTROLLER_DEFAULTS,
         handled=r"cluster-(cidr|name|signing-(cert-file|key-file|duration))|controllers|service-cluster-ip-range"
@@ -168,7 +168,7 @@ def survey_scheduler(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Su
     yield from _flags.import_flags(
         SCHEDULER,
         host.get_flags(SCHEDULER),
-        variable=_flag_checks.SCHEDULER,
+        variable=_host_settings.SCHEDULER,
         defaults=CONTROLLER_DEFAULTS | dict.fromkeys(KUBECONFIG_FLAGS, kubeconfig),
         handled=r"config|(contention-)?profiling|kube-api-.*",
     )

@@ -33,7 +33,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     SurveyFinding,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_scalar
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _host_settings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
 CONFIG_VARIABLE = "workers_kubelet_config"
@@ -88,7 +88,7 @@ def survey_kubelet(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Surve
     yield from _flags.import_flags(
         "kubelet",
         kubelet["flags"],
-        variable=_flag_checks.KUBELET,
+        variable=_host_settings.KUBELET,
         # Files in config-dir would override those of the collection.
         required={"config-dir": ""},
         handled=REPLACED_FLAGS,

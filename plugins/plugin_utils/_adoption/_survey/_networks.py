@@ -16,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     Refusal,
     SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _host_settings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 PODS = "cluster_pod_network"
@@ -68,7 +68,7 @@ def _avoid_overlaps(cluster: KubeadmCluster, pods: ipaddress.IPv4Network) -> Ite
     )
     if cluster.pod_networks:
         whole = ",".join(cluster.pod_networks)
-        yield ImportedSetting(_flag_checks.CONTROLLERS, {"cluster-cidr": whole})
+        yield ImportedSetting(_host_settings.CONTROLLERS, {"cluster-cidr": whole})
         if cluster.api["proxy"]:
             yield ImportedSetting("workers_kube_proxy_config", {"clusterCIDR": whole})
 

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     KubeadmCluster,
     SurveyFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _host_settings
 
 CONFIG_FILE = "/var/lib/kube-proxy/config.conf"
 ZERO_IS_EXPLICIT = (
@@ -45,7 +45,7 @@ def survey_kube_proxy(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
     yield from _flags.import_flags(
         "kube-proxy",
         daemon_set["flags"],
-        variable=_flag_checks.PROXY,
+        variable=_host_settings.PROXY,
         required={"config": CONFIG_FILE},
         defaults={"hostname-override": "$(NODE_NAME)"},
     )

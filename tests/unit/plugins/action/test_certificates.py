@@ -47,7 +47,7 @@ class Host:
         settings = _authority_apply.AuthoritySettings(passphrase="", days=3650, key_type="ecdsa-p256")
         _authority_apply.AuthorityMaker(store, settings).carry_out()
 
-    def run(self, *, check: bool = False, observed: bool = True, **arguments: Any) -> dict[str, Any]:
+    def run(self, *, check: bool = False, observed: bool = True, skew: float = 0, **arguments: Any) -> dict[str, Any]:
         task = mock.MagicMock(check_mode=check, async_val=0, diff=False)
         task.args = {
             "certificates": self.certificates,
@@ -60,11 +60,11 @@ class Host:
         self.executions = []
         task_vars: dict[str, Any] = {
             "inventory_hostname": "m1",
-            "cluster_topology": {"run": "x", "masters": []},
+            "cluster_topology": {"run": "x", "masters": [], "hosts": {"m1": {"requirements": {"clock_skew": 5}}}},
             "hostvars": {},
         }
         if observed:
-            task_vars["ansible_facts"] = {"host_observation": {"run": "x", **_observe.observe()}}
+            task_vars["ansible_facts"] = {"host_observation": {"run": "x", "clock_skew": skew, **_observe.observe()}}
         return plugin.run(None, task_vars)
 
     def _certificate(self, name: str, **fields: Any) -> dict[str, Any]:
@@ -357,6 +357,8 @@ def test_names_in_a_request_are_ignored(host: Host) -> None:
         pytest.param(
             lambda h: (h.root / "pki/etcd/ca.key").unlink(), {}, "a certificate but no key", id="CA without a key"
         ),
+        pytest.param(lambda _host: None, {"skew": -10800}, "off by -10800 s", id="control node ahead"),
+        pytest.param(lambda _host: None, {"skew": 10800}, "off by +10800 s", id="control node behind"),
         pytest.param(lambda _host: None, {"pki_directory": "/nonexistent"}, "There is no CA etcd", id="missing CA"),
     ],
 )

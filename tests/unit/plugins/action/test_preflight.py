@@ -247,6 +247,27 @@ def test_override_of_a_wanted_component_stops_only_the_playbooks_that_apply_the_
     )
 
 
+@pytest.mark.parametrize(
+    ("observed", "rebuilt", "takes_out", "advice"),
+    [
+        ({"root": "/var/lib/containerd"}, [], "", "container_runtime_rebuild"),
+        ({"root-dir": "/data/kubelet"}, ["w1"], "", "the playbook remove"),
+        ({"root": "/var/lib/containerd"}, ["w1"], "", ""),
+        ({"root": "/var/lib/containerd"}, [], "w1", ""),
+        ({"root": "/data/", "root-dir": "/var/lib/kubelet"}, [], "", ""),
+        ({"data-root": "/var/lib/docker"}, [], "", ""),
+    ],
+)
+def test_directory_with_the_data_of_pods_changes_only_with_a_rebuild(observed, rebuilt, takes_out, advice) -> None:
+    cluster = _model.ClusterHosts(playbook=_model.Playbook(takes_out=takes_out))
+    _run_plan.save(_model.Plan(cluster=cluster, survey=_model.Survey(nodes_to_compare=["w1"], rebuild_runtime=rebuilt)))
+    w1 = TOPOLOGY["hosts"]["w1"]
+    expects = {**w1["expects"], "data_directories": {"root": "/data", "root-dir": "/var/lib/kubelet"}}
+    result = run({"hosts": {**TOPOLOGY["hosts"], "w1": {**w1, "expects": expects}}}, w1={"data_directories": observed})
+    assert bool(result.get("failed")) == bool(advice), result
+    assert advice in result.get("msg", "")
+
+
 @pytest.mark.parametrize("unread", [[], ["the pods"]])
 def test_summary_points_to_warnings_about_an_upgrade(unread) -> None:
     _run_plan.save(_model.Plan(survey=_model.Survey(to_upgrade=["w1"])))

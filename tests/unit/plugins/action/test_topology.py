@@ -374,6 +374,28 @@ def test_even_number_of_members_stops_only_playbooks_that_add_hosts(playbook, na
         assert run.connected, run.output
 
 
+@pytest.mark.parametrize(
+    ("name", "refused"),
+    [
+        ("site", ["hosts m1, m2, m3: masters_encrypted_resources has secret", "all hosts: workers_kubelet_config"]),
+        ("restore", ["all hosts: workers_kubelet_config"]),
+        ("backup", []),
+        ("heal", []),
+        ("renew_certificates", []),
+        ("status", []),
+    ],
+)
+def test_wrong_setting_stops_only_playbooks_that_would_apply_it(playbook, name, refused):
+    settings = {"masters_encrypted_resources": ["secret"], "workers_kubelet_config": {"cpuManagerPolicy": "Static"}}
+    play = f"- {{name: Do it, import_playbook: quorate.kubernetes.{name}}}"
+    run = playbook.run({**GOOD, "all": {"vars": settings}}, playbook=play)
+    if refused:
+        assert_refused(run, *refused)
+    else:
+        assert run.connected, run.output
+    assert "Write secrets" in " ".join(run.output.split())
+
+
 def test_all_hosts_get_the_same_topology(playbook: Playbook) -> None:
     run = playbook.run(
         {

@@ -104,6 +104,7 @@ def budget(*, allowed: int = 0, healthy: int = 2, needed: int = 2, **more: Any) 
         "disruptionsAllowed": allowed,
         "currentHealthy": healthy,
         "desiredHealthy": needed,
+        "expectedPods": more.pop("expected", 2),
         "observedGeneration": more.pop("observed", 1),
     }
     spec = {"selector": {"matchLabels": {"app": "web"}}, **more}
@@ -112,6 +113,10 @@ def budget(*, allowed: int = 0, healthy: int = 2, needed: int = 2, **more: Any) 
 
 READY = {"conditions": [{"type": "Ready", "status": "True"}]}
 LABELS = {"labels": {"app": "web"}}
+NO_DISRUPTION = "PodDisruptionBudget shop/web allows no disruption"
+ADD_REPLICA = "add a replica, or let the budget allow one with minAvailable or maxUnavailable"
+ALLOW_UNHEALTHY = "this pod is not ready itself, so set unhealthyPodEvictionPolicy: AlwaysAllow in the budget"
+REPAIR_OTHERS = "make its other pods ready, or give them a node to run on"
 
 
 @pytest.mark.parametrize(
@@ -121,8 +126,14 @@ LABELS = {"labels": {"app": "web"}}
         pytest.param(
             pod(metadata=LABELS, **READY),
             [budget()],
-            ["PodDisruptionBudget shop/web allows no disruption: 2 pods are healthy, 2 are needed"],
+            [f"{NO_DISRUPTION}: 2 pods are healthy, 2 are needed: {ADD_REPLICA}"],
             id="no disruption allowed",
+        ),
+        pytest.param(
+            pod(metadata=LABELS, **READY),
+            [budget(expected=3)],
+            [f"{NO_DISRUPTION}: 2 pods are healthy, 2 are needed: {REPAIR_OTHERS}"],
+            id="another pod is not ready",
         ),
         pytest.param(pod(metadata={"labels": {"app": "other"}}, **READY), [budget()], [], id="pod of another workload"),
         pytest.param(pod(metadata={**LABELS, "namespace": "bank"}, **READY), [budget()], [], id="in another namespace"),
@@ -130,7 +141,7 @@ LABELS = {"labels": {"app": "web"}}
         pytest.param(
             pod(metadata=LABELS),
             [budget(healthy=1)],
-            ["PodDisruptionBudget shop/web allows no disruption: 1 pods are healthy, 2 are needed"],
+            [f"{NO_DISRUPTION}: 1 pods are healthy, 2 are needed: {ALLOW_UNHEALTHY}"],
             id="not ready, too few other pods are",
         ),
         pytest.param(
@@ -144,7 +155,9 @@ LABELS = {"labels": {"app": "web"}}
         pytest.param(
             pod(metadata=LABELS, **READY),
             [budget(allowed=1, observed=0)],
-            ["PodDisruptionBudget shop/web allows no disruption: 2 pods are healthy, 2 are needed"],
+            [
+                f"{NO_DISRUPTION}: 2 pods are healthy, 2 are needed: its status is outdated, so check kube-controller-manager"
+            ],
             id="budget status outdated",
         ),
         pytest.param(

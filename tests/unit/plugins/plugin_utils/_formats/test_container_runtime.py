@@ -206,3 +206,20 @@ def test_problems(runtime: str, settings: dict[str, Any], found: str) -> None:
     assert found in str(problems)
     assert "hush" not in str(problems)
     assert "pass word" not in str(problems)
+
+
+@pytest.mark.parametrize(
+    ("runtime", "written", "meant"),
+    [
+        ("containerd", "https://harbor.example.com/v2/hub", "https://harbor.example.com/hub"),
+        ("containerd", "https://hub.example.com/v2/", "https://hub.example.com/"),
+        ("crio", "https://harbor.example.com/v2/hub", "https://harbor.example.com/hub"),
+        ("docker", "https://hub.example.com/v2", "https://hub.example.com"),
+    ],
+)
+def test_mirror_may_be_written_with_v2(runtime: str, written: str, meant: str) -> None:
+    with_v2, without = ({"docker.io": {"mirrors": [url]}} for url in (written, meant))
+    assert common(runtime, registries=with_v2) == common(runtime, registries=without)
+    assert not list(
+        _container_runtime.find_problems(runtime, registries=with_v2, proxy={}, classes={}, imports_archives=False)
+    )

@@ -8,11 +8,10 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _flag_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._flag_checks import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._host_settings import (
     API_SERVER,
     CONTROLLERS,
     KUBELET,
-    PROXY,
     SCHEDULER,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
@@ -112,13 +111,6 @@ def test_contradiction(variables: dict[str, Any], expected: str) -> None:
 )
 def test_no_contradiction(variables: dict[str, Any]) -> None:
     assert list(_flag_checks.find_problems(inventory(variables))) == []
-
-
-def test_ignored_flags_are_warnings() -> None:
-    found = _flag_checks.find_warnings(
-        inventory({PROXY: {"proxy-mode": "ipvs", "v": 2, "feature-gates": "A=true"}, SCHEDULER: {"profiling": True}})
-    )
-    assert [warning.split()[0] for warning in found] == ['"profiling"', '"feature-gates"', '"proxy-mode"']
 
 
 def test_masters_without_leader_election_are_a_warning() -> None:

@@ -83,6 +83,6 @@ def test_dual_stack_by_flags_is_refused_only_for_a_new_cluster():
 @pytest.mark.parametrize(
     "settings", [{"node_address_ipv6": "2001:db8::12"}, {"cluster_api_virtual_router_id": 7}], ids=str
 )
-def test_setting_without_effect_gives_a_warning(settings):
-    assert [line.split()[0] for line in _network_checks.find_warnings(inventory(**settings))] == [*settings]
-    assert _network_checks.find_warnings(inventory(**DUAL)) == []
+def test_setting_without_effect_is_refused(settings):
+    assert [one.what.split()[0] for one in _network_checks.find_ineffective(inventory(**settings))] == [*settings]
+    assert list(_network_checks.find_ineffective(inventory(**DUAL))) == []

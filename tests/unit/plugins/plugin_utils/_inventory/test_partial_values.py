@@ -12,7 +12,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 from tests.defaults import DEFAULTS
 
 DNS = "addons_coredns_resources"
-PLUGINS = {"masters_admission_plugins": ["AlwaysPullImages"]}
 
 
 @pytest.mark.parametrize(
@@ -20,22 +19,14 @@ PLUGINS = {"masters_admission_plugins": ["AlwaysPullImages"]}
     [
         ({DNS: {"limits": {"memory": "1Gi"}}}, "requests.cpu: 100m, requests.memory: 70Mi"),
         ({DNS: {"limits": {}, "requests": {"memory": "1Gi"}}}, "drops requests.cpu: 100m."),
-        ({DNS: {"limits": {"memory": "500m"}, "requests": {}}}, "thousandths"),
         ({DNS: {"limits": {"memory": "1Gi", "cpu": "500m"}, "requests": {}}}, ""),
         ({DNS: {}}, ""),
-        ({"masters_encrypted_resources": ["secrets", "cm"]}, "Write configmaps"),
         ({"masters_controllers": ["-ttl-controller"]}, "masters_controllers"),
         ({"masters_controller_manager_flags": {"controllers": "tokencleaner"}}, "masters_controller_manager_flags"),
         ({"masters_controllers": ["*", "-ttl-controller"]}, ""),
-        ({**PLUGINS, "masters_api_server_flags": {"enable-admission-plugins": "NodeRestriction"}}, "AlwaysPullImages"),
-        ({**PLUGINS, "masters_api_server_flags": {"enable-admission-plugins": ["AlwaysPullImages"]}}, ""),
         ({"masters_admission_config": {"PodSecurity": {"exemptions": {"namespaces": []}}}}, "out kube-system"),
         ({"masters_admission_config": {"PodSecurity": {"exemptions": {"namespaces": ["kube-system", "a"]}}}}, ""),
         ({"masters_admission_config": {"PodSecurity": {"exemptions": {"usernames": []}}}}, ""),
-        ({"masters_api_server_flags": {"service-account-key-file": "/former.pub"}}, "service-account.pub"),
-        ({"masters_api_server_flags": {"service-account-key-file": [_partial_values.TOKEN_KEYS, "/former.pub"]}}, ""),
-        ({"node_journald_config": {"SystemMaxUse": "500Mi"}}, "SystemMaxUse"),
-        ({"node_journald_config": {"SystemMaxUse": "2G", "MaxRetentionSec": "5m"}}, ""),
     ],
 )
 def test_warning(variables: dict[str, Any], expected: str) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale, _schema_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _program_settings
@@ -25,6 +25,7 @@ API = "masters_api_server_flags"
 CONFIG = "workers_kubelet_config"
 FLAGS = "workers_kubelet_flags"
 PROXY = "workers_kube_proxy_config"
+SCHEDULER = "masters_scheduler_config"
 MEMORY = {"memory.available": "500Mi"}
 CRITICAL = "shutdownGracePeriodCriticalPods"
 
@@ -63,6 +64,12 @@ def check(variables: dict[str, Any], *, pools: Any = None, is_new: bool = True) 
         {CONFIG: {"imageGCHighThresholdPercent": 70}, FLAGS: {"image-gc-low-threshold": 60}},
         {CONFIG: {"shutdownGracePeriod": "60s", CRITICAL: "0s"}},
         {CONFIG: {"shutdownGracePeriod": "0s"}},
+        {CONFIG: {"cpuManagerPolicy": "static"}, "workers_reserve_resources": True},
+        {CONFIG: {"cpuManagerPolicy": "static"}, FLAGS: {"reserved-cpus": 0}},
+        {CONFIG: {"enforceNodeAllocatable": ["system-reserved"]}, FLAGS: {"system-reserved-cgroup": "/system.slice"}},
+        {CONFIG: {"maxParallelImagePulls": 5, "imageMaximumGCAge": "168h", "imageMinimumGCAge": "0s"}},
+        {PROXY: {"mode": "", "nodePortAddresses": ["primary"], "ipvs": {"minSyncPeriod": "0s", "syncPeriod": "0s"}}},
+        {SCHEDULER: {"profiles": [{"pluginConfig": []}], "percentageOfNodesToScore": 0}},
         {CONFIG: {CRITICAL: "20s"}, "workers_graceful_shutdown": True},
         {
             FLAGS: {
@@ -91,33 +98,71 @@ def test_valid_settings(variables: dict[str, Any]) -> None:
         ({CONFIG: {"node-ip": "10.0.0.1"}}, FLAGS),
         ({CONFIG: {"authorization-mode": "Webhook"}}, "{authorization: {mode: ...}}"),
         ({CONFIG: {"registerWithTaints": [{"key": "a", "efect": "NoSchedule"}]}}, "effect?"),
+        ({CONFIG: {1: 2}}, "unknown"),
+        ({PROXY: {"strictARP": True}}, "{ipvs: {strictARP: ...}}"),
+        ({FLAGS: {"kube-reserved": "cpu=1,memory=1Gi"}, CONFIG: {"kubeReserved": {"pid": "100"}}}, "turns off pid"),
+        ({CONFIG: {"systemReserved": {"cpu": "500m", "memory": "512m"}}}, "thousandths"),
+        ({CONFIG: {"evictionHard": {"nodefs.available": None}}}, "0%"),
+    ],
+)
+def test_setting_that_would_be_ignored(variables: dict[str, Any], expected: str) -> None:
+    [error], warnings = check(variables)
+    assert (error.effect, warnings) == (Effect.INEFFECTIVE, [])
+    assert expected in f"{error.what}. {error.remedy}"
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
         ({CONFIG: {"featureGates": {"allAlpha": True}}}, "AllAlpha?"),
         ({CONFIG: {"featureGates": {"NodeSwap": False}}}, "locked to true"),
         ({"masters_admission_plugins": ["AlwaysPullImages", "PodSecurityPolicy"]}, "PodSecurityPolicy"),
         ({API: {"disable-admission-plugins": ["Priority", "servicEaccount"]}}, "ServiceAccount?"),
-        ({CONFIG: {1: 2}}, "unknown"),
-        ({PROXY: {"strictARP": True}}, "{ipvs: {strictARP: ...}}"),
         ({"masters_scheduler_config": {"profile": []}}, "does not start"),
         ({FLAGS: {"maxPods": 200}}, "max-pods?"),
-        ({FLAGS: {"max_pods": 200}}, "max-pods"),
         ({FLAGS: {"shutdown-grace-period": "1m"}}, f"shutdownGracePeriod in {CONFIG}"),
         ({API: {"node-monitor-period": "1s"}}, "masters_controller_manager_flags"),
         ({API: {"feature-gates": {"PodSecurityPolicy": True}}}, "PodSecurityPolicy"),
         ({"flannel_flags": {"ip_masq": True}}, "ip-masq?"),
+        ({CONFIG: {"evictionHard": {"memory.availabel": "1Gi"}}}, "memory.available?"),
+        ({CONFIG: {"kubeReserved": {"ephemeralStorage": "1Gi"}}}, "ephemeral-storage?"),
+        ({CONFIG: {"cpuManagerPolicy": "Static"}}, "none or static"),
+        ({CONFIG: {"cpuManagerPolicy": "static"}}, "reservedSystemCPUs"),
+        ({CONFIG: {"memoryManagerPolicy": "Static"}}, "reservedMemory"),
+        ({CONFIG: {"enforceNodeAllocatable": ["pods", "system-reserved"]}}, "systemReservedCgroup"),
+        ({CONFIG: {"enforceNodeAllocatable": ["pods", "none"]}}, "either none"),
+        ({CONFIG: {"reservedSystemCPUs": "0"}, FLAGS: {"kube-reserved-cgroup": "/a"}}, "kubeReservedCgroup"),
+        ({CONFIG: {"serializeImagePulls": True, "maxParallelImagePulls": 5}}, "serializeImagePulls to false"),
+        ({CONFIG: {"imageMaximumGCAge": "1m"}}, "imageMinimumGCAge"),
+        ({CONFIG: {"containerLogMaxFiles": 1}}, "at least 2"),
+        ({PROXY: {"mode": "IPVS"}}, "iptables or ipvs"),
+        ({PROXY: {"mode": "ipvs", "ipvs": {"minSyncPeriod": "1m"}}}, "syncPeriod"),
+        ({PROXY: {"nodePortAddresses": ["192.0.2.1"]}}, "/32"),
+        ({SCHEDULER: {"percentageOfNodesToScore": 101}}, "0 to 100"),
+        ({SCHEDULER: {"profiles": [{"schedulerName": "a"}, {}]}}, "schedulerName"),
+        ({SCHEDULER: {"podInitialBackoffSeconds": 20}}, "podMaxBackoffSeconds"),
+    ],
+)
+def test_setting_that_would_prevent_the_start(variables: dict[str, Any], expected: str) -> None:
+    [error], warnings = check(variables)
+    assert (error.effect, warnings) == (Effect.NO_START, [])
+    assert expected in f"{error.what}. {error.remedy}"
+
+
+@pytest.mark.parametrize(
+    ("variables", "expected"),
+    [
+        ({FLAGS: {"max_pods": 200}}, "max-pods"),
         ({"flannel_flags": {"future": 1}, "cluster_versions": {"flannel": "0.99.0"}}, "no schema of 0.99.0"),
         ({"etcd_flags": {"feature-gates": "LeaseCheckpoint=true"}}, "InitialCorruptCheck"),
         ({FLAGS: {"eviction-hard": "memory.available<1Gi"}}, "nodefs.available"),
-        ({FLAGS: {"kube-reserved": "cpu=1,memory=1Gi"}, CONFIG: {"kubeReserved": {"pid": "100"}}}, "turns off pid"),
         ({CONFIG: {"evictionHard": {}}}, "memory.available"),
-        ({CONFIG: {"evictionHard": {"memory.availabel": "1Gi"}}}, "memory.available?"),
-        ({CONFIG: {"kubeReserved": {"ephemeralStorage": "1Gi"}}}, "ephemeral-storage?"),
-        ({CONFIG: {"systemReserved": {"cpu": "500m", "memory": "512m"}}}, "thousandths"),
         ({CONFIG: {"shutdownGracePeriod": "60s"}, "workers_graceful_shutdown": True}, CRITICAL),
         (
             {FLAGS: {"kube-reserved": "cpu=1", "system-reserved": "pid=100"}, "workers_reserve_resources": True},
             "turns off memory",
         ),
-        ({CONFIG: {"evictionHard": {"nodefs.available": None}}}, "0%"),
+        ({FLAGS: {"of-own-build": 1}, "artifacts_extra": {"kubernetes": {"official": False}}}, "of-own-build"),
     ],
 )
 def test_warning(variables: dict[str, Any], expected: str) -> None:
@@ -174,7 +219,7 @@ def test_wrong_type_is_refused_with_the_right_form(variables: dict[str, Any], ex
 
 def test_messages_repeat_no_secret() -> None:
     errors, warnings = check({CONFIG: {"staticPodURLHeader": {"A": "hunter2"}}, API: {"token=hunter2": "hunter2"}})
-    assert (len(errors), len(warnings)) == (1, 1)
+    assert (len(errors), len(warnings)) == (2, 0)
     assert "hunter2" not in str((errors, warnings))
 
 
@@ -187,17 +232,15 @@ def test_running_cluster_is_warned_until_it_chooses() -> None:
 
 def test_pools_get_the_checks_of_workers() -> None:
     pools = {"web": {CONFIG: {"max-pods": 1, "failSwapOn": 0}, FLAGS: {"healthz-port": 1}}, "batch": {}}
-    errors, [warning] = check({}, pools=pools)
-    assert [error.place for error in errors] == ["pool web", "pool web"]
-    assert warning.startswith("pool web")
+    errors, warnings = check({}, pools=pools)
+    assert ([error.place for error in errors], warnings) == (["pool web"] * 3, [])
 
 
 @pytest.mark.parametrize("variables", [{FLAGS: {"provider-id": "cloud://m1"}}, {CONFIG: {"providerID": "cloud://m1"}}])
-def test_pool_with_a_provider_id_gets_a_warning(variables: dict[str, Any]) -> None:
-    errors, [warning] = check({}, pools={"web": variables, "batch": {}})
-    assert errors == []
-    assert warning.startswith("pool web")
-    assert "cloud://m1" in warning
+def test_pool_with_a_provider_id_is_refused(variables: dict[str, Any]) -> None:
+    [error], warnings = check({}, pools={"web": variables, "batch": {}})
+    assert (error.place, error.effect, warnings) == ("pool web", Effect.INEFFECTIVE, [])
+    assert "cloud://m1" in error.what
 
 
 def test_no_schema_is_loaded_without_settings() -> None:

@@ -145,6 +145,11 @@ def test_stacked_cluster() -> None:
         "expects": {
             "modules": [],
             "programs_directory": "/opt/quorate",
+            "data_directories": {
+                "root": "/var/lib/containerd",
+                "state": "/run/containerd",
+                "root-dir": "/var/lib/kubelet",
+            },
             "moved_ports": [],
             "moved_metrics": {},
             "own_resolver": False,

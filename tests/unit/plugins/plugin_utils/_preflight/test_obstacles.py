@@ -69,7 +69,7 @@ def test_only_what_fails_the_upgrade_is_an_error(given, expected):
 def test_dropped_settings(variable, value, fatal):
     variables = {"m1": {"cluster_version": "1.37.3", variable: value}}
     inventory = Inventory(groups={"masters": ["m1"]}, variables=variables, connections={}, defaults=DEFAULTS)
-    assert [one["prevents_start"] for one in _schema_checks.find_dropped_settings(inventory, pools={})] == fatal
+    assert [one["is_error"] for one in _schema_checks.find_dropped_settings(inventory, pools={})] == fatal
 
 
 @pytest.mark.parametrize(("shows_all", "count"), [(False, _obstacles.MAX_SHOWN), (True, 99)])

@@ -31,6 +31,7 @@ def findings(
     kinds=tuple(KINDS),
     plugin="flannel",
     restores=False,
+    applies_inventory=False,
     lacks_address=False,
     **expects,
 ):
@@ -50,9 +51,8 @@ def findings(
     observation = {**empty, **(observed or {}), "system": {**observations.system(ADDRESS), **system}}
     topology = {"hosts": {"m1": host}, "api": {"port": 6443, "balanced": False}, "network": {"plugin": plugin}}
     topology["networks"] = {"services": "10.96.0.0/12"}
-    return list(
-        combine_host_checks(_system_checks.check)(PreflightFacts(topology, {"m1": observation}, restores=restores))
-    )
+    facts = PreflightFacts(topology, {"m1": observation}, restores=restores, applies_inventory=applies_inventory)
+    return list(combine_host_checks(_system_checks.check)(facts))
 
 
 def folder(path, **changes):
@@ -173,6 +173,8 @@ def test_new_node_needs_a_route_to_services(rows, kinds, warns):
         "\n".join(["Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT", *lines])
     )
     assert [one.severity for one in findings({"widest_routes": routes}, kinds=kinds)] == [WARNING] * warns
+    in_site = findings({"widest_routes": routes}, kinds=kinds, applies_inventory=True)
+    assert [one.severity for one in in_site] == [ERROR] * warns
 
 
 @pytest.mark.parametrize(("kinds", "severity"), [(["etcd"], ERROR), (["master", "node"], ERROR), (["node"], WARNING)])

@@ -14,16 +14,16 @@ HOSTS = ("m1", "m2", "w1", "e1")
 @pytest.mark.parametrize(
     ("name", "values", "words"),
     [
-        ("addons_extra", {"w1": "hush"}, "of w1 has no effect"),
-        ("addons_extra", {"all": "a", "w1": "hush"}, "of w1 has no effect"),
+        ("addons_extra", {"w1": "hush"}, "w1: {} has no effect"),
+        ("addons_extra", {"all": "a", "w1": "hush"}, "w1: {} has no effect"),
         ("addons_extra", {"all": "a", "m1": "b", "m2": "b"}, ""),
         ("addons_headlamp", {"w1": "default"}, ""),
         ("addons_headlamp", {"m2": "hush"}, "differs between the masters"),
         ("masters_api_server_flags", {"m1": "a", "m2": "b"}, ""),
-        ("masters_api_server_flags", {"w1": "a"}, "of w1 has no effect"),
-        ("etcd_flags", {"m1": "a", "m2": "a"}, "of m1, m2 has no effect"),
+        ("masters_api_server_flags", {"w1": "a"}, "w1: {} has no effect"),
+        ("etcd_flags", {"m1": "a", "m2": "a"}, "m1, m2: {} has no effect"),
         ("workers_kubelet_config", {"m1": "a"}, ""),
-        ("workers_kubelet_config", {"e1": "a"}, "of e1 has no effect"),
+        ("workers_kubelet_config", {"e1": "a"}, "e1: {} has no effect"),
         ("pki_backup_schedule", {"all": "a"}, ""),
         ("pki_backup_schedule", {"m1": "a"}, "the control node"),
         ("pki_admin_name", {"w1": "a"}, "differs between the nodes"),
@@ -35,7 +35,7 @@ def test_variable_in_the_wrong_group(name, values, words):
     written = {host: {name: values[host]} if host in values else common for host in HOSTS}
     inventory = Inventory(GROUPS, written, {}, {}, host_defaults={name: "default"})
     found = list(_scopes.find_ignored(inventory, written=written, common=common))
-    assert [words in warning for warning in found] == [True] * bool(words)
+    assert [words.format(name) in f"{', '.join(one.hosts)}: {one.what}" for one in found] == [True] * bool(words)
     assert "hush" not in str(found)
 
 

@@ -18,6 +18,7 @@ KNOWN = DeclaredVariables(
         "artifacts_directory": {"default": ""},
         "artifacts_delivery": {"default": "push"},
         "container_runtime_classes": {"default": {}},
+        "container_runtime_config": {"default": {}},
         "container_runtime_name": {"default": "containerd"},
         "container_runtime_proxy": {"default": {}},
         "container_runtime_registries": {"default": {}},

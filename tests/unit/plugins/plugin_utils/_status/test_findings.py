@@ -322,6 +322,13 @@ def test_node_of_kubeadm_that_is_not_ready_has_not_lost_its_disk():
     assert (one.state, one.hosts, one.check) == ("broken", ("w2",), "nodes_ready")
 
 
+def test_hosts_of_kubeadm_are_sent_to_the_adoption():
+    foreign = {**EMPTY, "has_other_installation": True}
+    for hosts in ({"w2": foreign}, dict.fromkeys(facts().hosts, foreign)):
+        [one] = _findings.run_checks(facts(hosts=hosts))
+        assert (set(one.hosts), one.command.split()[-1]) == (set(hosts), "quorate.kubernetes.adopt_survey")
+
+
 def test_nodes_and_inventory_are_compared() -> None:
     known = facts()
     nodes = {**{name: node for name, node in known.api.nodes.items() if name != "w3"}, "w9": known.api.nodes["w1"]}
