@@ -63,6 +63,7 @@
   any_errors_fatal: true
   vars:
     __workers_reboots: true
+    __workers_ends_maintenance: true
   tasks:
     - name: Run the steps of the plan
       ansible.builtin.import_tasks: tasks/steps.yml

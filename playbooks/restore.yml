@@ -175,6 +175,18 @@
         name: quorate.kubernetes.masters
         tasks_from: start_api_server
 
+- name: Keep pods off the hosts that are out, before the scheduler starts
+  hosts: "{{ [] if ansible_check_mode else lookup('quorate.kubernetes.plan', 'cluster.masters')[:1] }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Cordon their nodes
+      ansible.builtin.include_role:
+        name: quorate.kubernetes.restore
+        tasks_from: cordon
+      when: cluster_topology.maintenance | length > 0
+
 - name: Stop the nodes that have new addresses or subnets
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
   strategy: ansible.builtin.linear

@@ -3,3 +3,5 @@ bugfixes:
   - >-
     maintenance - a master or etcd member that does not answer is no longer taken out while another one is out.
     ``status`` fails if etcd needs a member that is out for its quorum.
+  - >-
+    maintenance, restore - a node that is out stays cordoned through a ``restore``, and until its return is complete.

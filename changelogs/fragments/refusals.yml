@@ -10,6 +10,9 @@ breaking_changes:
   - >-
     site - another ``root`` or ``state`` in ``container_runtime_config`` needs ``container_runtime_rebuild``,
     and so do the directories of CRI-O and Docker. ``root-dir`` of kubelet cannot change on a running node.
+minor_changes:
+  - >-
+    site - containerd and the scheduler are not restarted with a configuration that they refuse.
 bugfixes:
   - >-
     container_runtime - a mirror whose URL has ``/v2`` works.

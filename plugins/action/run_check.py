@@ -56,6 +56,9 @@ def find_missing_steps(plan: _model.Plan, topology: Topology, hostvars: Mapping[
         matches = _host_plans.is_unchanged(variables, survey=plan.survey.number, phase=_journal.VERIFY)
         kinds = topology["hosts"][name]["kinds"]
         remaining = _plan_remaining(planned, variables, matches=matches, run=topology["run"], kinds=kinds)
+        remaining = _host_plans.respect_maintenance(
+            remaining, is_out=name in _cluster_topology.get_maintenance(topology)
+        )
         steps = _verify.find_missing_steps(planned, remaining)
         if steps:
             steps_by_host[name] = steps

@@ -205,7 +205,9 @@ class Planner:
                 if name in hosts:
                     results[key] = to_plain(_host_plans.require_result(name, variables, key))
             observation = _observation.get_for_host(variables, run=self._topology["run"])
-            plans[name] = _host_plans.build_plan(results, observation, kinds=self._topology["hosts"][name]["kinds"])
+            host_plan = _host_plans.build_plan(results, observation, kinds=self._topology["hosts"][name]["kinds"])
+            is_out = name in _cluster_topology.get_maintenance(self._topology)
+            plans[name] = _host_plans.respect_maintenance(host_plan, is_out=is_out)
             if name in renewing:
                 plans[name] = _host_plans.with_new_pods(plans[name], observation)
             if name in plan.survey.rebuild_runtime:

@@ -13,6 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _compone
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
     _crash_loops,
     _drift,
+    _dry_run,
     _model,
     _observe,
     _override_plan,
@@ -52,6 +53,10 @@ class NotReadyError(Exception):
         ending = "It was rolled back, and it runs again. " if self.rolled_back else ""
         journal = f" Its journal says:\n{self.journal}" if self.journal else " Its journal is empty."
         return f"{self.component} did not become ready: {self.cause}. {ending}Fix the cause and run again.{journal}"
+
+
+class ConfigurationError(_host.HostError):
+    """A running component refuses its new files. It has the former ones again, and was not restarted."""
 
 
 class ComponentOnHost:
@@ -131,6 +136,15 @@ class ComponentOnHost:
             _host.run(["systemctl", "kill", "--signal=HUP", "systemd-logind.service"], check=False)
         if self.has_step("start", "restart"):
             _drift.prepare_start(self._component.name)
+
+    def check_configuration(self) -> None:
+        """Raise an error if the program refuses the files that L(prepare) has written, and put the former ones back."""
+        if self.has_step("write") and (objection := _dry_run.find_objection(self._component.unit)):
+            self._restore()
+            raise ConfigurationError(
+                f"{self._component.name} refuses its new configuration, so it keeps running with the former one. "
+                f"Correct the setting, and run again. It says:\n{objection}"
+            )
 
     def finish(self, *, wait: bool) -> None:
         """Wait until the component is ready, make its repairs, and update its record."""
@@ -399,8 +413,11 @@ class ComponentApplier:
         self.finish()
         try:
             component.prepare()
+            component.check_configuration()
             _activate([component])
             component.finish(wait=self._wait)
+        except ConfigurationError:
+            raise
         except (NotReadyError, _host.HostError) as error:
             raise component.roll_back(error) from error
 

@@ -108,6 +108,11 @@ def build_plan(
     )
 
 
+def respect_maintenance(plan: HostPlan, *, is_out: bool) -> HostPlan:
+    """Keep a host that is out for maintenance cordoned. Only the last step of its return uncordons it."""
+    return dataclasses.replace(plan, cordoned=False) if is_out else plan
+
+
 def get_boot_id(observation: Observation) -> str:
     reboot = observation.get("reboot")
     return str(reboot.get("boot", "")) if reboot else ""

@@ -40,6 +40,8 @@ CONNECTIONS = ("ansible_host", "ansible_ssh_host")
 
 # Facts that are collected later. A variable that needs one cannot be computed yet, which is not an error.
 LATER_FACTS = ("cluster_topology", "host_observation")
+# If it were only undefined, the filter default would give the check another value than the host gets.
+TOPOLOGY_NOT_YET = "{{ undef() | mandatory('cluster_topology does not exist yet') }}"
 
 # An error of such an expression names a file or an environment variable, and no secret.
 ONLY_A_LOOKUP = re.compile(r"""\{\{ *lookup\(['"](ansible\.builtin\.)?(file|env)['"][^{}]*\}\}\s*""")
@@ -247,7 +249,7 @@ class InventoryReader:
     def _split_task_variables(self) -> tuple[dict[str, Any], dict[str, Any]]:
         """Return the variables that the task adds to all hosts: fallbacks for the inventory, and overrides of it."""
         host_variables = _ansible.get_raw_variables(self._hostvars, self._task_vars["inventory_hostname"])
-        fallbacks = {}
+        fallbacks = {"cluster_topology": _ansible.trust_as_template(TOPOLOGY_NOT_YET)}
         overrides = {}
         for name, value in self._task_vars.items():
             if name in self._play_variable_names:

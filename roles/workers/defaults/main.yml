@@ -52,3 +52,4 @@ workers_pki_passphrase: "{{ pki_passphrase | default('') }}"
 
 # No settings: the playbooks of the collection pass these parameters to the role.
 __workers_reboots: false
+__workers_ends_maintenance: false

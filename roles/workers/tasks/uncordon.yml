@@ -6,7 +6,8 @@
     pki_directory: "{{ workers_pki_directory }}"
     pki_passphrase: "{{ workers_pki_passphrase }}"
     name: "{{ __workers_self.name }}"
-    state: uncordoned
+    # For a host that is out for maintenance, the task only waits.
+    state: "{{ 'present' if inventory_hostname in cluster_topology.maintenance and not __workers_ends_maintenance else 'uncordoned' }}"
     # A node that had no CNI before would not become ready. The stage finish may bring it.
     wait_ready: "{{ [] if inventory_hostname in lookup('quorate.kubernetes.plan', 'survey.without_network') else [__workers_self.name] }}"
     wait_version: "{{ '' if __workers_reboots else cluster_topology.versions.kubernetes }}"

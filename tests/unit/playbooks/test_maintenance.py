@@ -249,13 +249,30 @@ def test_return_applies_the_inventory_only_to_the_host_and_continues_after_a_kil
 
 
 @long
+def test_node_stays_cordoned_until_its_components_are_ready(without_m1: Cluster, tmp_path: Path) -> None:
+    cluster = without_m1.copy(tmp_path)
+    run = bring_back(cluster, "m1").ok()
+    steps = [given.get("state", module) for _host, module, given in run.calls if module in ("components_info", "node")]
+    assert steps.index("uncordoned") > steps.index("components_info")
+
+
+@long
+def test_restore_of_an_earlier_snapshot_keeps_the_node_cordoned(built: Cluster, tmp_path: Path) -> None:
+    cluster = built.copy(tmp_path)
+    cluster.playbook("backup").ok()
+    take_out(cluster, WORKER).ok()
+    cluster.playbook("restore", "-e", "restore_snapshot=latest restore_confirmed=kubernetes").ok()
+    assert (is_cordoned(cluster, WORKER), read_out(cluster)) == (True, [WORKER])
+
+
+@long
 def test_worker_with_more_memory_gets_its_reservations_before_it_takes_pods(built: Cluster, tmp_path: Path) -> None:
     cluster = built.copy(tmp_path)
     take_out(cluster, WORKER).ok()
     cluster.change(WORKER, memory_gib=64)
     run = bring_back(cluster, WORKER).ok()
     steps = [given.get("state", module) for _host, module, given in run.calls if module in ("components", "node")]
-    assert steps[:2] == ["components", "uncordoned"]
+    assert (steps[0], steps[-1], steps.count("uncordoned")) == ("components", "uncordoned", 1)
     assert f"{WORKER}: restart kubelet" in run.output
     assert cluster.playbook("site", "--check").ok().changed == []
 

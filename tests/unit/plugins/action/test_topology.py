@@ -694,6 +694,15 @@ def test_defaults_in_expressions_leave_the_filter_default_alone(playbook: Playbo
     assert (topology["api"]["endpoint"], topology["hosts"]["w1"]["zone"]) == ("https://api.example.com:6443", "a")
 
 
+def test_fallback_for_the_topology_is_not_judged_in_place_of_the_value(playbook: Playbook) -> None:
+    settings = {
+        "workers_kubelet_config": {"maxPods": "{{ cluster_topology.dns_port | default('unknown') }}"},
+        "node_zone": "{{ cluster_topology.name | default('a') }}",
+    }
+    run = playbook.run({**GOOD, "all": {"vars": settings}})
+    assert_refused(run, "all hosts: node_zone cannot be computed, because it is needed before cluster_topology")
+
+
 def test_values_that_cannot_be_computed_or_converted_are_refused(playbook: Playbook) -> None:
     deep: Any = 1
     for _level in range(65):
