@@ -222,4 +222,7 @@ def _read_local_archives(archive_directory: str, task_vars: dict[str, Any]) -> l
     paths: set[Path] = set()
     for directory in (archive_directory, backups, replaced):
         paths.update(path.resolve() for path in Path(directory).glob("*.pki.vault"))
-    return [_Archive(str(path), path.read_bytes(), partial(_local.write_private, str(path))) for path in sorted(paths)]
+    return [
+        _Archive(path, _local.read(path) or b"", partial(_local.write_private, path))
+        for path in sorted(map(str, paths))
+    ]

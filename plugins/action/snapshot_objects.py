@@ -114,6 +114,7 @@ class ActionModule(_host_action.HostAction):
         values, catalog = selection.select_values(read_values)
         selection.require_namespace(values)
         search = backups.find_keys(_snapshot.list_required_keys(values), snapshot=snapshot)
+        values = selection.narrow(_values.decrypt(values, search.keys))
         decode = functools.partial(self._decode, arguments=arguments, task_vars=task_vars)
         objects, unreadable = _values.read_objects(values, keys=search.keys, decode=decode)
         if unreadable and not arguments["skip_unreadable"]:

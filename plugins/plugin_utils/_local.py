@@ -19,6 +19,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _f
 
 DIRECTORY_MODE = 0o700
 FILE_MODE = 0o600
+MAX_FILE_BYTES = 64 << 20
+"""An archive of pki has about 100 kB."""
 LOCK_SECONDS = 60.0
 TEMPORARY_FILES = ".*.new"
 """The pattern of the names that C(write_private) gives to files until they are complete."""
@@ -29,9 +31,13 @@ class LocalError(Exception):
 
 
 def read(path: str) -> Optional[bytes]:
-    """Read a file. Return None if it does not exist."""
+    """Read a key, a record or an archive of keys. Return None if it does not exist."""
     try:
         with open(path, "rb") as file:
+            if os.fstat(file.fileno()).st_size > MAX_FILE_BYTES:
+                raise LocalError(
+                    f"{path} is larger than {MAX_FILE_BYTES >> 20} MiB, so it is not a file of the cluster."
+                )
             return file.read()
     except FileNotFoundError:
         return None
@@ -82,9 +88,7 @@ def write_private(path: str, content: bytes) -> None:
         if temporary:
             with contextlib.suppress(OSError):
                 os.unlink(temporary)
-        raise LocalError(
-            f"Writing {path} on the control node failed: {error.strerror}. Nothing was changed."
-        ) from error
+        raise LocalError(f"Writing {path} on the control node failed: {error.strerror}.") from error
 
 
 def remove(path: str) -> None:

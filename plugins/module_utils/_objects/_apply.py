@@ -38,6 +38,7 @@ class Restorer:
     def __init__(self, client: _client.Client, manifests: Sequence[Manifest], *, namespace: str) -> None:
         self._client = client
         self._manifests = manifests
+        self._versions = {get_key(manifest): manifest["apiVersion"] for manifest in manifests}
         self._namespace = namespace
         self.done: list[str] = []
 
@@ -152,8 +153,8 @@ class Restorer:
 
     def _read_owner(self, owner: dict[str, Any]) -> Manifest | None:
         # A reference may name a version that is no longer served, or that needs a conversion webhook.
-        saved = (manifest for manifest in self._manifests if get_key(manifest) == get_owner_key(owner))
-        resource = self._client.find_resource(next(saved, owner)["apiVersion"], owner["kind"])
+        version = self._versions.get(get_owner_key(owner), owner["apiVersion"])
+        resource = self._client.find_resource(version, owner["kind"])
         if resource is None:
             return None
         return self._client.get(resource.path(name=owner["name"], namespace=self._namespace))

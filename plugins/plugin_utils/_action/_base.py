@@ -29,6 +29,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed impor
 MAX_DETAILS = 100
 """A host may return a plan of any length."""
 
+NOTHING_CHANGED = "Nothing was changed"
+"""Errors say this of their own step. Only the journal knows whether it is true of the run."""
+
 
 class Refused(Exception):
     """The run must stop. The message says why, and what to do."""
@@ -75,6 +78,8 @@ class Action(ActionBase):
             self._write_journal({"failed": True}, task_vars)
             raise
         self._write_journal(result, task_vars)
+        if result.get("failed") and NOTHING_CHANGED in str(result.get("msg")) and _journal.has_changed_cluster():
+            result["msg"] = str(result["msg"]).replace(NOTHING_CHANGED, "This step has changed nothing")
         if result.get("failed") and result.get("msg") and not self._requires_connection:
             result["msg"] = _contact.add_report(str(result["msg"]))
 

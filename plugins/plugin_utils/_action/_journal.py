@@ -216,6 +216,14 @@ def read_changes(*, phase: str, since: int = 0) -> list[Change]:
     return list(itertools.chain.from_iterable(changes_by_task.values()))
 
 
+def has_changed_cluster() -> bool:
+    """Return whether a task of this run has changed a host or the cluster."""
+    changes = read_changes(phase=APPLY)
+    return any(
+        change.host != CONTROL_NODE and change.task.has_changed and not change.task.is_check for change in changes
+    )
+
+
 def read_changed_steps(host: str | None = None) -> set[tuple[str, str]]:
     """Return the step and the host of each task with changes in the phase L(APPLY), for one host or for all.
 

@@ -168,7 +168,7 @@ def _read_directory(directory: str) -> PkiFiles:
 
 
 def _read_archive(path: Path, passphrase: str) -> PkiFiles:
-    return _archive.open_archive(path.read_bytes(), passphrase)
+    return _archive.open_archive(_local.read(str(path)) or b"", passphrase)
 
 
 def _read_from_storage(storage: _client.BackupStorage, name: str, passphrase: str) -> PkiFiles:

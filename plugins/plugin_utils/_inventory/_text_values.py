@@ -19,6 +19,9 @@ MAX_DEPTH = 64
 MAX_ITEMS = 1_000_000
 """Items in one variable. A few aliases of YAML can stand for billions."""
 
+MAX_CHARACTERS = 64_000_000
+"""Of all texts in one variable together. Aliases can repeat a long one."""
+
 # A shell and a host line of INI take the quotes out of {"a":"b"}. What starts with // continues a list of URLs.
 _UNQUOTED = r" *[\w./-]+:(?!//)[^,{}\[\]\"']+"
 
@@ -199,7 +202,11 @@ def check_size(value: Any) -> str:
     """Return why a value is beyond the limits; empty if it is not. It uses no recursion, so it can be asked first."""
     level = [value]
     count = 0
+    characters = 0
     for _depth in range(MAX_DEPTH + 1):
+        characters += sum(len(item) for item in level if isinstance(item, str))
+        if characters > MAX_CHARACTERS:
+            return f"has more than {MAX_CHARACTERS:,} characters"
         containers = [item for item in level if isinstance(item, (dict, list, tuple))]
         if not containers:
             return ""

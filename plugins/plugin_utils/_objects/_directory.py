@@ -38,7 +38,7 @@ class _OneLine(dict[str, Any]):
     """A mapping that nobody wants to read."""
 
 
-class _Dumper(yaml.SafeDumper):
+class _Dumper(getattr(yaml, "CSafeDumper", yaml.SafeDumper)):  # type: ignore[misc]
     def ignore_aliases(self, _data: Any) -> bool:
         return True
 

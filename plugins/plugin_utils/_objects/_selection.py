@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
+import itertools
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
@@ -25,6 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects._catal
 
 MAX_SUGGESTIONS = 10
 _DEFINITION = "CustomResourceDefinition.apiextensions.k8s.io"
+_CLAIM_SET = "PVCs of a StatefulSet"
 _WORKLOADS = (
     "CronJob.batch",
     "DaemonSet.apps",
@@ -106,6 +109,18 @@ class Selection:
     def require_namespace(self, values: Sequence[_snapshot.StoredValue]) -> None:
         if self.namespace and all(value.path != f"/registry/namespaces/{self.namespace}" for value in values):
             raise NotInSnapshotError(f"It has no namespace {self.namespace}.")
+
+    def narrow(self, values: Sequence[_snapshot.StoredValue]) -> list[_snapshot.StoredValue]:
+        """Leave out the decrypted values that cannot belong to a named object, so that no master has to decode them."""
+        if not self.names:
+            return list(values)
+        catalog = Catalog.read(values)
+        named = [stored for stored in catalog.uids if self._may_be_named(stored)]
+        needed = {*named, *catalog.find_dependents(named)}
+        needed.update(stored for stored, uid in catalog.uids.items() if not uid or _is_always_needed(stored))
+        if {text.partition("/")[2] for text in self.names} - {stored.name for stored in named}:
+            needed.update(_choose_examples(catalog.uids))
+        return [value for value in values if StoredName.parse(value.path) in needed]
 
     def export(self, objects: Mapping[StoredName, Manifest], catalog: Catalog) -> tuple[list[Manifest], list[str]]:
         """Return the manifests to restore, and notes on what differs from the snapshot."""
@@ -202,6 +217,20 @@ class Selection:
         raise NotInSnapshotError(problem)
 
 
+def _is_always_needed(stored: StoredName) -> bool:
+    """Only a decoded object tells whether it needs these."""
+    return not stored.namespace or stored.resource in ("persistentvolumeclaims", "serviceaccounts")
+
+
+def _choose_examples(names: Iterable[StoredName]) -> Iterator[StoredName]:
+    """Yield a few objects of each resource, which the error for a wrong name suggests."""
+    counts: collections.Counter[str] = collections.Counter()
+    for stored in sorted(names, key=lambda stored: stored.name):
+        counts[stored.resource] += 1
+        if counts[stored.resource] <= MAX_SUGGESTIONS + 1:
+            yield stored
+
+
 def _note_contents(
     stored: StoredName, saved: Manifest, *, catalog: Catalog, restored: Collection[StoredName]
 ) -> Iterator[str]:
@@ -245,26 +274,33 @@ def _find_related(named: Sequence[Manifest], contents: Sequence[Manifest]) -> li
     dependents = _find_dependents(named, contents)
     users = [*named, *dependents]
     known = {get_key(saved) for saved in users}
+    needs = set(itertools.chain.from_iterable(map(_list_needs, users)))
     others = [saved for saved in contents if get_key(saved) not in known]
-    return dependents + [saved for saved in others if any(_needs(user, saved) for user in users)]
+    return dependents + [saved for saved in others if needs.intersection([get_key(saved), _get_claim_set(saved)])]
 
 
-def _needs(user: Manifest, other: Manifest) -> bool:
-    """Whether it is a PVC of a workload, or the ServiceAccount without which Kubernetes deletes a token Secret."""
-    kind, name = get_key(other)
-    if kind == "ServiceAccount":
-        return bool(user["metadata"].get("annotations", {}).get("kubernetes.io/service-account.name") == name)
-    if kind != "PersistentVolumeClaim" or get_type(user) not in _WORKLOADS:
-        return False
+def _list_needs(user: Manifest) -> Iterator[tuple[str, str]]:
+    """Yield the PVCs of a workload, or the ServiceAccount without which Kubernetes deletes a token Secret."""
+    if account := user["metadata"].get("annotations", {}).get("kubernetes.io/service-account.name"):
+        yield "ServiceAccount", account
+    if get_type(user) not in _WORKLOADS:
+        return
     spec = user["spec"]
     for template in spec.get("volumeClaimTemplates", []):
-        prefix, _dash, ordinal = name.rpartition("-")
-        if prefix == f"{template['metadata']['name']}-{user['metadata']['name']}" and ordinal.isdigit():
-            return True
+        yield _CLAIM_SET, f"{template['metadata']['name']}-{user['metadata']['name']}"
     for field in ("jobTemplate", "template"):
         if field in spec:
             spec = spec[field]["spec"]
-    return any(volume.get("persistentVolumeClaim", {}).get("claimName") == name for volume in spec.get("volumes", []))
+    for volume in spec.get("volumes", []):
+        if "persistentVolumeClaim" in volume:
+            yield "PersistentVolumeClaim", volume["persistentVolumeClaim"]["claimName"]
+
+
+def _get_claim_set(saved: Manifest) -> tuple[str, str] | None:
+    """Return what the PVCs from one template of a StatefulSet share: the name without its ordinal."""
+    kind, name = get_key(saved)
+    prefix, _dash, ordinal = name.rpartition("-")
+    return (_CLAIM_SET, prefix) if kind == "PersistentVolumeClaim" and ordinal.isdigit() else None
 
 
 def _find_dependents(owners: Sequence[Manifest], candidates: Sequence[Manifest]) -> list[Manifest]:

@@ -15,6 +15,13 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
 
 
+def decrypt(
+    values: Sequence[_snapshot.StoredValue], keys: Mapping[str, _encryption.EncryptionKey]
+) -> list[_snapshot.StoredValue]:
+    """Decrypt the values that have one of these keys."""
+    return [_snapshot.StoredValue(value.path, _decrypt(value.content, keys)) for value in values]
+
+
 def read_objects(
     values: Sequence[_snapshot.StoredValue],
     *,
@@ -24,13 +31,13 @@ def read_objects(
     """Return the objects, and a sentence for each value that cannot be read.
 
     Args:
-        values: those of Kubernetes objects.
+        values: those of Kubernetes objects, after L(decrypt).
         keys: the keys that were found. Other values stay encrypted, because the master may have the user's own key.
         decode: turns built-in values into objects, by their paths. Custom resources are JSON, and are read here in the
             version in which they were stored. So they need neither their definition nor its conversion webhook.
     """
     names = {value.path: stored for value in values if (stored := StoredName.parse(value.path))}
-    contents = {value.path: _decrypt(value.content, keys) for value in values}
+    contents = {value.path: value.content for value in values}
     built_in = {path: contents[path] for path, stored in names.items() if not stored.is_custom}
     decoded = decode(built_in)
 

@@ -18,6 +18,7 @@ import tarfile
 from collections.abc import Iterable, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _generations, _vault
 
 NAME_PATTERN = re.compile(rf"{_timestamp.PATTERN}\.pki\.vault")
@@ -61,7 +62,9 @@ def unpack(content: bytes, *, below: str = "pki/") -> dict[str, bytes]:
     files: dict[str, bytes] = {}
     try:
         with tarfile.open(fileobj=io.BytesIO(content), mode="r:gz") as archive:
-            for entry in archive.getmembers():
+            for entry in archive:
+                if entry.offset_data + entry.size > _local.MAX_FILE_BYTES:
+                    raise ArchiveError(f"It holds more than {_local.MAX_FILE_BYTES >> 20} MiB.")
                 is_expected = entry.isfile() and entry.name.startswith(below)
                 file = archive.extractfile(entry) if is_expected else None
                 if file is None:

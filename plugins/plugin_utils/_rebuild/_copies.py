@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _archive,
     _authority,
@@ -55,8 +56,8 @@ def refuse_archives(
     locked = []
     for path in sorted(paths, key=lambda path: path.name, reverse=True):
         try:
-            files = _archive.open_archive(path.read_bytes(), passphrase)
-        except _archive.ArchiveError:
+            files = _archive.open_archive(_local.read(str(path)) or b"", passphrase)
+        except (_archive.ArchiveError, _local.LocalError):
             locked.append(f"{path} may have a copy of pki. {LOCKED.format(variable='pki_archive_passphrase')}")
             continue
         if not _is_current(files, keys):

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import dataclasses
 import re
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
@@ -27,6 +27,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._mod
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
     _expressions,
+    _references,
     _scopes,
     _shadowing_facts,
     _ungathered_facts,
@@ -108,11 +109,13 @@ class _Inspection:
         raw: the value itself. While it is referenced here, no other object gets its ID.
         size_problem: why it is too large; empty if it is not.
         literal: its result, if it has no expression.
+        words: those of its expressions, among which are the variables that they name.
     """
 
     raw: Any
     size_problem: str
     literal: _expressions.EvaluatedValue | None
+    words: Sequence[str]
 
 
 class InventoryReader:
@@ -378,6 +381,9 @@ class InventoryReader:
             host.problems.append((f"{name} {inspection.size_problem}", SIZE_REMEDY))
             return None
         literal = inspection.literal
+        if not literal and (reason := self._check_size_of_references(raw, context=context)):
+            host.problems.append((f"{name} uses {reason}", SIZE_REMEDY))
+            return None
         try:
             result = literal or evaluator.examine_setting(name)
         except _expressions.ExpressionError as error:
@@ -402,6 +408,20 @@ class InventoryReader:
     def _check_size(self, value: Any) -> str:
         return self._inspect(value).size_problem
 
+    def _check_size_of_references(self, raw: Any, *, context: Mapping[str, Any]) -> str:
+        """Describe a variable that is too large, and that an expression names. Evaluating it would not end."""
+        seen = set(_references.WITHOUT_EXPRESSIONS)
+        pending = [raw]
+        while pending:
+            for name in self._inspect(pending.pop()).words:
+                if name in seen or name not in context:
+                    continue
+                seen.add(name)
+                if reason := self._check_size(context[name]):
+                    return f"{name}, which {reason}"
+                pending.append(context[name])
+        return ""
+
     def _evaluate(self, value: Any, evaluator: _expressions.Evaluator) -> _expressions.EvaluatedValue:
         return self._inspect(value).literal or evaluator.evaluate(value)
 
@@ -412,7 +432,8 @@ class InventoryReader:
             literal = None
             if not size_problem and _expressions.is_plain(value):
                 literal = _expressions.EvaluatedValue(to_plain(value))
-            self._inspections[id(value)] = _Inspection(value, size_problem, literal)
+            words = () if size_problem or literal else _references.list_words(value)
+            self._inspections[id(value)] = _Inspection(value, size_problem, literal, words)
         return self._inspections[id(value)]
 
 

@@ -703,6 +703,17 @@ def test_fallback_for_the_topology_is_not_judged_in_place_of_the_value(playbook:
     assert_refused(run, "all hosts: node_zone cannot be computed, because it is needed before cluster_topology")
 
 
+def test_aliases_behind_an_expression_are_refused(playbook: Playbook, tmp_path: Path) -> None:
+    bomb: list[Any] = ["a"]
+    for _level in range(9):
+        bomb = [bomb] * 10
+    settings = {"my_config": {"a": bomb}, "inner": "{{ my_config }}", "workers_kubelet_config": "{{ inner }}"}
+    # In the inventory file, Ansible itself would expand them.
+    write(tmp_path, {"group_vars/all.yml": yaml.safe_dump(settings)})
+    run = playbook.run(GOOD)
+    assert_refused(run, "all hosts: workers_kubelet_config uses my_config, which has more than 1,000,000 items")
+
+
 def test_values_that_cannot_be_computed_or_converted_are_refused(playbook: Playbook) -> None:
     deep: Any = 1
     for _level in range(65):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _pins
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _addresses,
@@ -99,3 +100,11 @@ def test_pki_stays_the_same(tmp_path, saved):
     for path in filter(lambda path: path.is_file(), tmp_path.rglob("*")):
         path.write_bytes(AS_BY_GIT[saved](path.read_text()))
     assert content() == before
+
+
+def test_file_beyond_the_limit_is_not_read(tmp_path):
+    path = tmp_path / "20260101T000000Z.pki.vault"
+    with path.open("wb") as file:
+        file.truncate(1 << 40)
+    with pytest.raises(_local.LocalError, match="larger than 64 MiB"):
+        _local.read(str(path))

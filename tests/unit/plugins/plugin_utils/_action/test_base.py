@@ -118,3 +118,19 @@ def test_task_that_raises_is_noted_as_failed():
         task.has_failed
         for _id, task, _changes in _journal.parse(_journal.ensure_file().read_bytes().splitlines(keepends=True))
     ] == [True]
+
+
+@pytest.mark.parametrize(
+    ("earlier", "claim"),
+    [
+        pytest.param({"result": {}}, "Nothing was changed", id="no change"),
+        pytest.param(
+            {"check_mode": True, "variables": {"ansible_check_mode": True}}, "Nothing was changed", id="check"
+        ),
+        pytest.param({"notes": [{**OWN, "host": _journal.CONTROL_NODE}]}, "Nothing was changed", id="record"),
+        pytest.param({}, "This step has changed nothing", id="change of a host"),
+    ],
+)
+def test_journal_decides_whether_nothing_was_changed(earlier, claim):
+    run(**earlier)
+    assert run(_base.Refused("Nothing was changed, because it is late."))["msg"] == f"{claim}, because it is late."

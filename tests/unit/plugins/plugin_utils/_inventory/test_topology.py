@@ -145,11 +145,7 @@ def test_stacked_cluster() -> None:
         "expects": {
             "modules": [],
             "programs_directory": "/opt/quorate",
-            "data_directories": {
-                "root": "/var/lib/containerd",
-                "state": "/run/containerd",
-                "root-dir": "/var/lib/kubelet",
-            },
+            "data_directories": {"root-dir": "/var/lib/kubelet"},
             "moved_ports": [],
             "moved_metrics": {},
             "own_resolver": False,

@@ -142,6 +142,29 @@ def test_definition_names_the_command_for_its_cluster_scoped_objects(name):
     assert restored == ["tenant/branch", "tenant/leaf", "tenant/other", "tenant/top"]
 
 
+@pytest.mark.parametrize(
+    ("names", "expected"),
+    [
+        (["cart/a"], ["a", "b", "c"]),
+        (["cart/c"], ["c"]),
+        (["cart/typo"], ["a", "b", "c", *"defghijk"]),
+        ([], [*"abcdefghijklm"]),
+    ],
+)
+def test_only_values_that_can_belong_to_a_named_object_are_decoded(names, expected):
+    owners = {"b": [{"uid": "a"}], "c": [{"uid": "b"}]}
+    values = [
+        _snapshot.StoredValue(
+            f"/registry/example.com/carts/shop/{name}",
+            json.dumps({"metadata": {"uid": name, "ownerReferences": owners.get(name)}}).encode(),
+        )
+        for name in "abcdefghijklm"
+    ]
+    encrypted = _snapshot.StoredValue("/registry/secrets/shop/z", b"k8s:enc:kms:v2:a:b")
+    kept = _selection.Selection("shop", names).narrow([*values, encrypted])
+    assert [value.path[-1] for value in kept] == [*expected, "z"]
+
+
 WITH_CLAIM = {"template": {"spec": {"volumes": [{"emptyDir": {}}, {"persistentVolumeClaim": {"claimName": "files"}}]}}}
 
 

@@ -126,3 +126,8 @@ def test_last_archive_with_a_key_stays() -> None:
     forgetful = keys.without(keys.rotated(keys.made(), "encryption"), _authority.FORMER_ENCRYPTION_KEYS)
     archives = {"1": keys.made("other"), "2": keys.made(), "3": keys.made(), "4": forgetful, "5": forgetful}
     assert _archive.select_deletable(archives, among=["0", "1", "2", "3", "4"], pki_passphrase="") == ["2", "4"]
+
+
+def test_small_archive_with_a_huge_content_is_refused():
+    with pytest.raises(_archive.ArchiveError, match="more than 64 MiB"):
+        _archive.unpack(_archive.pack({"ca.key": bytes(65 << 20)}))
