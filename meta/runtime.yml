@@ -89,6 +89,7 @@ action_groups:
     - restored_dns
     - restored_nodes
     - restored_objects
+    - revocation_record
     - rotation
     - run_check
     - run_plan
@@ -105,6 +106,7 @@ action_groups:
     - trust_store
     - units_info
     - upgrade_info
+    - user_binding
     - user_data
     - window
     - witness

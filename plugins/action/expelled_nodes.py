@@ -29,7 +29,7 @@ class ActionModule(_api.ApiAction):
         names = [str(name) for name in arguments["names"]]
         try:
             identity = self.identity(task_vars)
-            users = _issue_test_certificates(names, self.store(task_vars))
+            users = _issue_test_certificates(names, arguments.get("revoked_users", ()), self.store(task_vars))
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
 
@@ -53,10 +53,13 @@ class ActionModule(_api.ApiAction):
         return {**result, "report": report}
 
 
-def _issue_test_certificates(names: Sequence[str], store: _authority.AuthorityStore) -> list[dict[str, str]]:
-    """Issue a short-lived certificate for each user whose certificate the nodes may have."""
-    group_by_user = {_authorization.LEGACY_PROXY_USER: ""}
+def _issue_test_certificates(
+    names: Sequence[str], people: Sequence[str], store: _authority.AuthorityStore
+) -> list[dict[str, str]]:
+    """Issue a short-lived certificate for each user whose certificate the nodes or people may have."""
+    group_by_user = {str(user): "" for user in people}
     for name in names:
+        group_by_user[_authorization.LEGACY_PROXY_USER] = ""
         group_by_user.update(_authorization.get_node_users(name))
     users = []
     for user, group in group_by_user.items():

@@ -15,6 +15,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _mo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _x509
 
 AUTHORITY = "kubernetes"
@@ -46,10 +48,12 @@ class ActionModule(_base.LocalAction):
 
     ARGUMENT_SPEC = ARGUMENT_SPEC
 
-    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:  # noqa: ARG002
+    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            return self._ensure(arguments)
-        except (_authority.AuthorityError, _x509.X509Error, _local.LocalError) as error:
+            bans = _bans.find(task_vars, _authority.AuthorityStore(arguments["pki_directory"]))
+            groups = [*arguments["organizations"], *bans.list_exempting_groups(arguments["common_name"])]
+            return self._ensure({**arguments, "organizations": groups})
+        except (_authority.AuthorityError, _x509.X509Error, _local.LocalError, _record.RecordError) as error:
             raise _base.Refused(f"Writing the kubeconfig {arguments['path']} failed: {error}") from error
 
     def _ensure(self, arguments: Mapping[str, Any]) -> dict[str, Any]:

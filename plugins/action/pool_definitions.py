@@ -91,7 +91,7 @@ class ActionModule(_base.Action):
                 topology,
                 forget_after=arguments["forget_after"],
                 flannel_prefix=arguments["flannel_prefix"],
-                banned=_bans.find(task_vars, store).lines,
+                banned=_bans.find(task_vars, store).hosts,
             )
         ]
         revisions = {}

@@ -28,6 +28,12 @@ options:
     type: list
     elements: str
     required: true
+  revoked_users:
+    description:
+      - Further users that the API servers have to deny.
+    type: list
+    elements: str
+    default: []
   servers:
     description:
       - URL of each API server that has to deny the nodes, by name.
@@ -80,6 +86,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
     "names": {"type": "list", "elements": "str", "required": True},
+    "revoked_users": {"type": "list", "elements": "str", "default": []},
     "servers": {"type": "dict", "required": True},
     "users": {
         "type": "list",
@@ -212,7 +219,7 @@ def run(parameters: Mapping[str, Any], *, check_mode: bool) -> dict[str, Any]:
 def _build_failure(waiting: list[str], seconds: int) -> dict[str, Any]:
     msg = (
         f"Nothing was deleted, because {'; '.join(waiting)} after {seconds} s. "
-        "API servers refuse expelled hosts by the file that their flag --authorization-config names. "
+        "API servers refuse expelled hosts and revoked users by the file that their flag --authorization-config names. "
         "If they run with other flags, run the playbook site with --limit masters, and then this one again."
     )
     return {"failed": True, "msg": msg}

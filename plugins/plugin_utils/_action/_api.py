@@ -179,7 +179,7 @@ class ApiAction(_host_action.HostAction):
 
 
 class InfoAction(ApiAction):
-    """Runs a module that only reads from the Kubernetes API."""
+    """Runs a module that uses the Kubernetes API once, and waits for nothing."""
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:

@@ -44,13 +44,21 @@ class Bans:
     unrecorded: tuple[_expulsion.Expulsion, ...]
     revocations: Mapping[str, str]
 
+    @property
+    def hosts(self) -> list[str]:
+        return [name for name in self.lines if not name.startswith(_expulsion.USER_PREFIX)]
+
     def exempt(self, certificate: _model.Certificate) -> _model.Certificate:
         """Give a client certificate the group that tells it from the revoked ones of its user, if there are any."""
-        revoked_at = self.revocations.get(certificate.common_name)
-        if not revoked_at or certificate.authority != CA_NAME or "client" not in certificate.usages:
+        exempting = self.list_exempting_groups(certificate.common_name)
+        if not exempting or certificate.authority != CA_NAME or "client" not in certificate.usages:
             return certificate
-        groups = sorted([*certificate.organizations, _authorization.GROUP_PREFIX + revoked_at])
-        return dataclasses.replace(certificate, organizations=tuple(groups))
+        return dataclasses.replace(certificate, organizations=tuple(sorted([*certificate.organizations, *exempting])))
+
+    def list_exempting_groups(self, user: str) -> list[str]:
+        """Return the group that a new certificate of a user needs, or none."""
+        revoked_at = self.revocations.get(user)
+        return [_authorization.GROUP_PREFIX + revoked_at] if revoked_at else []
 
     def refuse(self, names: Collection[str]) -> None:
         """Fail if one of these hosts is expelled, although the record does not say so. It must not get certificates."""
@@ -132,6 +140,7 @@ def plan_lines(
     """Return the lines that the record needs, so that it bans these hosts until the CA expires.
 
     A removed host that is among the C(nodes) of the API gets another line, because it has joined since its last ban.
+    A person may have got another kubeconfig.
     """
     now = time.time()
     recorded = _expulsion.select_unexpired(_inventory_records.read_expulsions(directory), now=now)
@@ -139,7 +148,8 @@ def plan_lines(
     lines = []
     for host in hosts:
         earlier = [ban.time for ban in recorded if (ban.host, ban.verb) == (host, verb)]
-        if earlier and (verb == _expulsion.EXPELLED or host not in nodes):
+        has_new_certificates = verb == _expulsion.REVOKED or (verb == _expulsion.REMOVED and host in nodes)
+        if earlier and not has_new_certificates:
             continue
         # Later than each earlier ban, even if the clock of another control node was ahead.
         moment = max([now, *(datetime.datetime.fromisoformat(text).timestamp() + 1 for text in earlier)])

@@ -28,8 +28,9 @@ NEVER = "never"
 USERS_PER_WEBHOOK = 500
 """An API server refuses an expression of more than 100,000 characters."""
 
-_KUBELET_USER = re.compile(r'"system:node:([^"]+)"')
-_PLAIN_NAME = re.compile(r"[\w.:-]{1,253}", re.ASCII)
+_KUBELET_PREFIX = "system:node:"
+_KUBELET_USER = re.compile(rf'"{_KUBELET_PREFIX}([^"]+)"')
+_PLAIN_NAME = re.compile(rf"({_expulsion.USER_PREFIX})?[\w.:@-]{{1,253}}", re.ASCII)
 
 
 def get_node_users(host: str) -> dict[str, str]:
@@ -44,6 +45,8 @@ def list_revocations(bans: Iterable[_expulsion.Expulsion]) -> dict[str, str]:
     for ban in sorted(bans, key=lambda ban: ban.time):
         if ban.verb == _expulsion.REMOVED:
             times.update(dict.fromkeys(get_node_users(ban.host), ban.time))
+        elif ban.verb == _expulsion.REVOKED:
+            times[ban.host.removeprefix(_expulsion.USER_PREFIX)] = ban.time
     return times
 
 
@@ -60,7 +63,7 @@ def build_authorization_config(
     times = dict(revocations or {})
     for host in hosts:
         times.update(dict.fromkeys(get_node_users(host), NEVER))
-    if times:
+    if any(user.startswith(_KUBELET_PREFIX) for user in times):
         times[LEGACY_PROXY_USER] = NEVER
     entries = sorted(times.items())
     authorizers = []

@@ -25,13 +25,16 @@ EXPELLED = "expelled"
 """The host is compromised. All certificates with its name are refused."""
 REMOVED = "removed"
 """The host has left without a reset. Only the certificates that it had are refused, so a new host can have its name."""
+REVOKED = "revoked"
+"""The same for the kubeconfigs of a person. The line has L(USER_PREFIX) and the name of the user in place of a host."""
+USER_PREFIX = "user/"
 
-_VERB = f"{EXPELLED}|{REMOVED}"
+_VERB = f"{EXPELLED}|{REMOVED}|{REVOKED}"
 _TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
 LINE = re.compile(rf"(?P<host>\S+) (?P<verb>{_VERB}) at (?P<time>{_TIME}), its certificates end by (?P<end>{_TIME})")
 """A line as runs write it."""
 EDITED_LINE = re.compile(
-    rf"(?:node/)?([A-Za-z0-9][\w.-]*) ({_VERB}) at ({_record.TIME}),? its certificates end by ({_record.TIME})",
+    rf"(?:node/)?((?:{USER_PREFIX})?[A-Za-z0-9][\w.@-]*) ({_VERB}) at ({_record.TIME}),? its certificates end by ({_record.TIME})",
     re.ASCII,
 )
 
@@ -67,11 +70,17 @@ def parse(text: str) -> list[Expulsion]:
     """Parse the file of expelled hosts."""
     example = str(Expulsion("HOST", "2026-11-21T12:00:00Z", "2027-11-21T12:00:00Z"))
     rows = _record.parse(text, EDITED_LINE, file=FILE, example=example)
-    # API servers know a host by the name of its Node. A ban of Worker_2 would refuse nobody.
     return [
-        Expulsion(to_node_name(host), _record.read_time(start, file=FILE), _record.read_time(end, file=FILE), verb)
-        for host, verb, start, end in rows
+        Expulsion(_read_name(name, verb), _record.read_time(start, file=FILE), _record.read_time(end, file=FILE), verb)
+        for name, verb, start, end in rows
     ]
+
+
+def _read_name(name: str, verb: str) -> str:
+    if verb == REVOKED:
+        return USER_PREFIX + name.removeprefix(USER_PREFIX)
+    # API servers know a host by the name of its Node. A ban of Worker_2 would refuse nobody.
+    return to_node_name(name)
 
 
 def render(expulsions: Iterable[Expulsion]) -> str:

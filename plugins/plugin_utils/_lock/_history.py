@@ -65,6 +65,7 @@ _PHRASES = {
     "systemd_service": "changed systemd services",
     "timer": "changed systemd timers",
     "trust_store": "changed the trusted CAs",
+    "user_binding": "changed the role bindings of a user",
 }
 """What a module has done, if its name does not say what it changes."""
 

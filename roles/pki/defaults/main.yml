@@ -54,9 +54,12 @@ pki_user: ""
 pki_user_groups: []
 pki_user_days: 30
 
-# Namespace in which the user gets a ClusterRole, such as view, edit or admin. Empty for no rights.
+# Namespace in which the user gets a ClusterRole, such as view, edit or admin. Empty for no rights, and * for the whole cluster.
 pki_user_namespace: ""
 pki_user_role: edit
+
+# Whether the playbook kubeconfig revokes all kubeconfigs of the user, and writes none. Only for one run: -e pki_user_revoke=true
+pki_user_revoke: false
 
 # Encrypted archives of pki_directory, which the playbook backup saves: their directory, the number to keep, and their passphrase.
 # Without a passphrase the playbook fails. Store the passphrase separately from the archives.

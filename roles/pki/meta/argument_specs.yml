@@ -185,14 +185,19 @@ argument_specs:
         default: []
       pki_user_days:
         description:
-          - Days that the kubeconfig of O(pki_user) is valid. It cannot be revoked.
+          - Days that the kubeconfig of O(pki_user) is valid.
         type: int
         default: 30
       pki_user_namespace:
         description:
-          - Namespace in which O(pki_user) gets the rights of O(pki_user_role). Empty for none.
+          - Namespace in which O(pki_user) gets the rights of O(pki_user_role). Empty for none, and V(*) for the whole cluster.
         type: str
         default: ''
+      pki_user_revoke:
+        description:
+          - Whether the playbook C(kubeconfig) revokes all kubeconfigs of O(pki_user), and writes none. Set it for one run only.
+        type: bool
+        default: false
       pki_user_role:
         description:
           - ClusterRole that O(pki_user) gets in O(pki_user_namespace).

@@ -289,6 +289,10 @@ class Server(Member):
             }
         return result
 
+    def user_binding(self, given):
+        self._server(given)
+        return {"changed": True, "plan": []}
+
     def pool_nodes(self, given):
         """Played pools have no machines."""
         self._server(given)

@@ -45,8 +45,8 @@ class ControlNode:
             (ROOT / "plugins", collection / "plugins", "action"),
         ):
             _link(source, target, skip=skipped)
-        _link(ROOT / "plugins/action", actions, skip="manifests.py")
-        (actions / "manifests.py").write_text(FAKE_ACTION, encoding="utf-8")
+        _link(ROOT / "plugins/action", actions, skip="user_binding.py")
+        (actions / "user_binding.py").write_text(FAKE_ACTION, encoding="utf-8")
         no_connection = folder / "ssh"
         no_connection.write_text("#!/bin/sh\nexit 255\n", encoding="utf-8")
         no_connection.chmod(0o755)

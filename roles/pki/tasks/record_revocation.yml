@@ -1,0 +1,9 @@
+---
+- name: Check the user
+  ansible.builtin.import_tasks: check_user.yml
+
+- name: Record the revocation for later runs
+  quorate.kubernetes.revocation_record:
+    user: "{{ pki_user }}"
+    pki_directory: "{{ pki_directory }}"
+  register: __pki_revocation
