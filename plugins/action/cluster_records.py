@@ -17,6 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory, _renewer
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import (
+    _applied,
     _document,
     _files,
     _memory,
@@ -68,6 +69,8 @@ class ActionModule(_base.LocalAction):
             if memory.checked and memory.pki.scale not in ("", document.scale["record"]):
                 scale = _document.ScaleCopy(number=document.scale["number"] + 1, record=memory.pki.scale)
                 document = dataclasses.replace(document, scale=scale)
+            if memory.checkout and _has_binaries(_run_plan.load()):
+                document = dataclasses.replace(document, applied=_applied.apply(memory.checkout, over=document.applied))
             memory.document = _with_backup_and_drill(document, arguments)
 
         lock.offer(memory.sign_document(), replaces_foreign=memory.checked)

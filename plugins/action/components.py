@@ -33,6 +33,7 @@ def _note_changes(
     reasons: Mapping[str, str],
     repairs: Mapping[str, str],
     downtimes: Mapping[str, Sequence[float]],
+    settings: Mapping[str, Sequence[str]],
 ) -> None:
     """Add each changed component to the journal of the run. C(reasons) has those that are restarted."""
     host = notes.task.host
@@ -51,6 +52,7 @@ def _note_changes(
             name=name,
             action=action,
             content=dataclasses.asdict(component),
+            details=settings.get(name, ()),
             reason="; ".join(texts[name] for texts in (reasons, repairs) if name in texts),
             downtime=downtimes.get(name, ()) if action == _plan.RESTART else (),
             implied_by=causes,
@@ -131,7 +133,13 @@ class ActionModule(_host_action.HostAction):
             repairs = _progress.parse_reasons(result.get("repairs"), components)
             downtimes = _restarts.collect_downtimes(returned, before)
             _note_changes(
-                self.notes, components, actions=actions, reasons=reasons, repairs=repairs, downtimes=downtimes
+                self.notes,
+                components,
+                actions=actions,
+                reasons=reasons,
+                repairs=repairs,
+                downtimes=downtimes,
+                settings=_progress.parse_settings(result.get("settings"), components),
             )
 
         # In check mode, the summary has the reasons.
@@ -148,7 +156,7 @@ class ActionModule(_host_action.HostAction):
         planned = {component.name: _plan.get_restart_reason(steps) for component, steps in zip(components, plans)}
         # These reasons quote the observation of the host, so they are not trusted.
         reasons = _progress.parse_reasons(planned, components)
-        _note_changes(self.notes, components, actions={}, reasons=reasons, repairs={}, downtimes={})
+        _note_changes(self.notes, components, actions={}, reasons=reasons, repairs={}, downtimes={}, settings={})
         self.notes.save()
 
     def _execute_with_advice(self, host: str, task_vars: dict[str, Any]) -> dict[str, Any]:

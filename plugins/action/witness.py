@@ -12,13 +12,23 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _awx, _cluster_topology, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _contact, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _arguments,
+    _base,
+    _contact,
+    _host_action,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record, _tokens
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _holder, _lock_directory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory, _version_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import (
+    _applied,
+    _files,
+    _memory,
+    _version_record,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import (
     _former_cluster,
@@ -30,6 +40,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._findi
 ARGUMENT_SPEC: dict[str, Any] = {
     "again": {"type": "bool", "default": False},
     "all_nodes": {"type": "bool", "default": False},
+    "allow_outdated": {"type": "bool", "default": False},
+    "applies_settings": {"type": "bool", "default": False},
     "host": {"type": "str", "default": ""},
     "leaving": {"type": "list", "elements": "str", "default": []},
     "lost": {"type": "list", "elements": "str", "default": []},
@@ -54,6 +66,8 @@ WARNINGS_BY_PURPOSE: Mapping[str, tuple[Collection[Kind], str]] = {
 
 class ActionModule(_host_action.HostAction):
     """Validate the checkout against the cluster. The task loops over hosts until the result has C(enough)."""
+
+    ERRORS = (_local.LocalError,)
 
     checks_root = True
 
@@ -152,6 +166,9 @@ def _conclude(
 
     findings = [finding for finding in outcome.accepted if finding.kind != Kind.NO_WITNESS]
     with _memory.edit() as memory:
+        if arguments["applies_settings"]:
+            last_applied = None if arguments["allow_outdated"] else memory.document.applied
+            memory.checkout = _read_current_checkout(topology, task_vars, last_applied=last_applied)
         memory.validated_run = run_id
         memory.masters = list(outcome.masters)
         memory.checked = outcome.is_current
@@ -164,6 +181,19 @@ def _conclude(
     if purpose in ("change", "restore"):
         warnings.extend(version_warnings)
     return {"warnings": warnings} if warnings else {}
+
+
+def _read_current_checkout(
+    topology: Topology, task_vars: Mapping[str, Any], *, last_applied: _applied.Applied | None
+) -> _applied.Checkout | None:
+    """Read the files of the inventory. Fail if they lack what was applied last."""
+    directory = topology["inventory_directory"]
+    if not directory:
+        return None
+    checkout = _applied.read_checkout(directory, holder=_holder.describe_run(task_vars))
+    if last_applied and (lack := _applied.describe_lack(checkout, last_applied, directory=directory)):
+        raise _base.Refused(lack)
+    return checkout
 
 
 def _find_traces(topology: Topology, arguments: Mapping[str, Any]) -> _former_cluster.Traces:

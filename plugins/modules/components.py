@@ -334,6 +334,8 @@ def converge(
 def _report_plan(result: dict[str, Any], name: str, on_host: _apply.ComponentOnHost) -> None:
     result["plan"] += [str(step) for step in on_host.steps]
     result["diff"] += on_host.build_diffs()
+    if changes := on_host.list_setting_changes():
+        result["settings"][name] = changes
     if reason := _plan.get_restart_reason(on_host.steps):
         result["reasons"][name] = reason
     if reason := _plan.get_repair_reason(on_host.steps):
@@ -343,7 +345,7 @@ def _report_plan(result: dict[str, Any], name: str, on_host: _apply.ComponentOnH
 
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
-    result: dict[str, Any] = {"changed": False, "plan": [], "diff": [], "reasons": {}, "repairs": {}}
+    result: dict[str, Any] = {"changed": False, "plan": [], "diff": [], "reasons": {}, "repairs": {}, "settings": {}}
     try:
         components = [_model.parse(entry) for entry in module.params["components"]]
         module.no_log_values.update(_model.collect_secret_words(components))

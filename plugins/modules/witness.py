@@ -78,6 +78,16 @@ options:
       - Directory of the snapshots on the control node. One of them shows that a cluster has run.
     type: path
     default: ""
+  applies_settings:
+    description:
+      - Whether the run applies the settings of the inventory. Then the checkout must have what was applied last.
+    type: bool
+    default: false
+  allow_outdated:
+    description:
+      - Whether the run goes on without what was applied last.
+    type: bool
+    default: false
   start_empty:
     description:
       - Whether the run may build an empty cluster in place of one that the hosts have lost.
@@ -116,6 +126,8 @@ ARGUMENT_SPEC: dict[str, Any] = {
         "default": "change",
     },
     "snapshot_directory": {"type": "path", "default": ""},
+    "applies_settings": {"type": "bool", "default": False},
+    "allow_outdated": {"type": "bool", "default": False},
     "start_empty": {"type": "bool", "default": False},
 }
 

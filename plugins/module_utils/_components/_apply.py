@@ -19,8 +19,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _override_plan,
     _overrides,
     _plan,
+    _setting_changes,
     _shared_files,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import CNI_FILE
 
@@ -223,6 +225,16 @@ class ComponentOnHost:
         if other_steps:
             diffs.append(_diff.format_plan(other_steps))
         return diffs
+
+    def list_setting_changes(self) -> list[str]:
+        """Name the flags and keys that the plan changes, with their old and new values."""
+        written = {step.target for step in self.steps if step.verb == "write"}
+        lines = []
+        for file in self._component.list_written_files():
+            if file.path in written and not file.secret:
+                after = self._extend(file).content
+                lines += _setting_changes.describe(file.path, before=_files.read_text(file.path), after=after)
+        return lines
 
     def _run_steps(self) -> None:
         """Run all steps but enable, start, restart and reload, which L(_activate) runs for several components."""
@@ -470,11 +482,13 @@ def _start_together(components: list[ComponentOnHost]) -> None:
 
 def _build_file_diff(file: _model.File) -> dict[str, str]:
     old_content = _files.read_file(file.path)
+    # A user may have put a secret into a flag or a key.
+    redactor = _redaction.Redactor()
     if old_content is None:
         before = ""
     elif file.secret:
         before = "(secret, other content)\n"
     else:
-        before = old_content.decode("utf-8", "replace")
-    after = "(secret)\n" if file.secret else file.content
+        before = redactor.redact(old_content.decode("utf-8", "replace"))
+    after = "(secret)\n" if file.secret else redactor.redact(file.content)
     return {"before_header": file.path, "after_header": file.path, "before": before, "after": after}

@@ -17,7 +17,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any, NotRequired, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _applied, _revision
 
 
 class RotationStatus(TypedDict):
@@ -76,6 +76,7 @@ class Document:
     drill: DrillStatus = dataclasses.field(default_factory=lambda: DrillStatus(time=0, snapshot="", begun=0))
     passphrases: PassphraseStatus = dataclasses.field(default_factory=lambda: PassphraseStatus(number=0, change=""))
     scale: ScaleCopy = dataclasses.field(default_factory=lambda: ScaleCopy(number=0, record=""))
+    applied: _applied.Applied | None = None
 
 
 def merge(*documents: Document) -> Document:
@@ -90,6 +91,7 @@ def merge(*documents: Document) -> Document:
     last_begun = max(document.drill["begun"] for document in documents)
     passphrases = max(documents, key=lambda document: document.passphrases["number"]).passphrases
     scale = max(documents, key=lambda document: document.scale["number"]).scale
+    all_applied = [document.applied for document in documents if document.applied]
     return Document(
         records=records,
         rotation=rotation,
@@ -97,6 +99,7 @@ def merge(*documents: Document) -> Document:
         drill={**drill, "begun": last_begun},
         passphrases=passphrases,
         scale=scale,
+        applied=max(all_applied, key=lambda applied: applied["number"], default=None),
     )
 
 

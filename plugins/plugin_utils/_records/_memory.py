@@ -16,7 +16,7 @@ from collections.abc import Iterator
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _applied, _document
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _pki_summary
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Finding, Kind
 
@@ -44,6 +44,7 @@ class Memory:
         checked: Whether the reports show that pki is that of this cluster, and current.
         versions: The versions that follow from the reports, for a cluster that has no record of them.
         installed: The versions that were installed last, according to the checksum file.
+        checkout: The inventory, if the run applies its settings.
     """
 
     secrets: list[str] = dataclasses.field(default_factory=list)
@@ -63,6 +64,7 @@ class Memory:
     checked: bool = False
     versions: dict[str, str] = dataclasses.field(default_factory=dict)
     installed: dict[str, str] = dataclasses.field(default_factory=dict)
+    checkout: _applied.Checkout | None = None
 
     def sign_document(self) -> str:
         """Return the document as the hosts store it.

@@ -12,6 +12,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._mo
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep, is_interrupting
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
 
+MAX_SETTINGS = 100
+
 
 def describe_interruptions(
     host: str, components: Sequence[Component], plans: Sequence[Sequence[ComponentStep]]
@@ -43,6 +45,15 @@ def parse_reasons(returned: Any, components: Sequence[Component]) -> dict[str, s
     """Read why each component is restarted, one short line each. Masters store these in their history."""
     return {
         name: to_one_line(str(reason)) for name, reason in _select_components(returned, components).items() if reason
+    }
+
+
+def parse_settings(returned: Any, components: Sequence[Component]) -> dict[str, list[str]]:
+    """Read which flags and keys of each component change, one short line each."""
+    return {
+        name: [to_one_line(str(line)) for line in lines[:MAX_SETTINGS]]
+        for name, lines in _select_components(returned, components).items()
+        if isinstance(lines, list)
     }
 
 

@@ -131,6 +131,9 @@ def format_summary(run: Run) -> list[str]:
     if changes or not run.done:
         lines.append(_format_heading(run, has_changes=bool(changes)))
     lines.extend(changes)
+    if settings := _format_settings(run):
+        lines.append("Settings:")
+        lines.extend(settings)
     if downtimes := _restarts.summarize(_collect_restarts(run.changes)):
         lines.append("Downtime:")
         lines.extend(f"  {line}" for line in downtimes)
@@ -189,6 +192,21 @@ def format_changes(run: Run) -> list[str]:
         suffix = " (new)" if operation.is_new else ""
         description = _describe_operation(operation, names_by_line[operation, places])
         lines.append(f"  {_format_places(places)}{suffix}: {description}")
+    return _truncate(lines)
+
+
+def _format_settings(run: Run) -> list[str]:
+    """Return a line for each changed flag and key of a component."""
+    hosts_by_setting: dict[str, set[str]] = {}
+    for change in _select_shown_changes(run):
+        if change.kind == "component":
+            for detail in change.details:
+                hosts_by_setting.setdefault(f"{change.name} {detail}", set()).add(change.host)
+    most_common_first = sorted(hosts_by_setting.items(), key=lambda item: (-len(item[1]), item[0]))
+    return _truncate([f"  {_format_places(hosts)}: {to_one_line(setting)}" for setting, hosts in most_common_first])
+
+
+def _truncate(lines: list[str]) -> list[str]:
     hidden_count = len(lines) - SHOWN_LINES
     if hidden_count <= 1:
         return lines

@@ -9,6 +9,7 @@ directory have.
 
 from __future__ import annotations
 
+import dataclasses
 import hmac
 import json
 from collections.abc import Iterable, Mapping
@@ -99,10 +100,22 @@ def list_host_changes(host: str, plan: HostPlan) -> list[Change]:
 def list_previewed_changes(plan: _model.Plan) -> list[Change]:
     """Return the changes that the preview has found. Files of the control node are no drift, and are left out."""
     noted = _journal.read_changes(phase=_journal.PREVIEW)
-    changes = [change for change in noted if change.host != _journal.CONTROL_NODE]
+    changes = _add_settings([change for change in noted if change.host != _journal.CONTROL_NODE])
     for host, host_plan in plan.preview.changes.hosts.items():
         changes.extend(list_host_changes(host, host_plan))
     return changes
+
+
+def _add_settings(previewed: list[Change]) -> list[Change]:
+    """Begin the details of each component with its changed settings. Only its host knows these, in the later stages."""
+    settings: dict[_journal.Key, list[str]] = {}
+    for change in _journal.read_changes(phase=_journal.APPLY):
+        if change.kind == "component":
+            settings.setdefault(change.key, []).extend(change.details)
+    return [
+        dataclasses.replace(change, details=[*dict.fromkeys(settings.get(change.key, ())), *change.details])
+        for change in previewed
+    ]
 
 
 def build_document(

@@ -83,6 +83,9 @@ cluster_lost_hosts: []
 # Whether site may build an empty cluster, although the records or backups belong to one that the hosts have lost. Set it for one run only.
 cluster_start_empty: false
 
+# Whether a run applies a checkout that lacks what was applied last, and so undoes that. Set it for one run only.
+cluster_allow_outdated_checkout: false
+
 # The backup storage, a directory that rclone can reach, such as BUCKET/production. It holds the CAs, keys, records and snapshots.
 # See docs/backup.md#use-backup-storage.
 cluster_remote: ""

@@ -107,6 +107,11 @@ argument_specs:
           - It is not needed after a C(reset) of the whole cluster from this control node. It has no effect on hosts that have a cluster.
         type: bool
         default: false
+      cluster_allow_outdated_checkout:
+        description:
+          - Whether a run applies a checkout that lacks what was applied last, and so undoes that. Set it for one run only.
+        type: bool
+        default: false
       cluster_lock_majority:
         description:
           - Whether a run restarts etcd members and API servers only while it holds the run lock on a majority of the masters and members.

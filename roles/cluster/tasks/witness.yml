@@ -9,6 +9,8 @@
     all_nodes: "{{ __cluster_needs_all_nodes }}"
     again: "{{ __cluster_asks_again }}"
     older_keys: "{{ restore_older_keys | default(false) }}"
+    applies_settings: "{{ __cluster_refuses != 'unusable' and __cluster_purpose == 'change' }}"
+    allow_outdated: "{{ cluster_allow_outdated_checkout }}"
     start_empty: "{{ cluster_start_empty }}"
     snapshot_directory: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots', true) }}"
   delegate_to: "{{ __cluster_witness }}"  # also if the limit leaves it out
