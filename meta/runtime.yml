@@ -3,6 +3,7 @@ requires_ansible: ">=2.18.0"
 action_groups:
   # module_defaults for all modules at once: group/quorate.kubernetes.all
   all:
+    - access_record
     - addon_records
     - addons
     - adopted_host
@@ -89,7 +90,6 @@ action_groups:
     - restored_dns
     - restored_nodes
     - restored_objects
-    - revocation_record
     - rotation
     - run_check
     - run_plan

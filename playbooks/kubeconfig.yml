@@ -6,7 +6,9 @@
 - name: Check the inventory, and read the records
   import_playbook: stages/begin.yml
   vars:
-    __cluster_lock: "{{ pki_user_revoke | default(false) | bool }}"
+    # A file can be written while no master answers.
+    __cluster_purpose: "{{ 'upkeep' if pki_user_revoke | default(false) | bool else 'use' }}"
+    __cluster_playbook: {waits_for_lock: true}
     __cluster_needs: masters
 
 - name: Find a master that can give the user rights
@@ -58,6 +60,6 @@
 - name: Release the run lock
   import_playbook: stages/unlock.yml
   vars:
-    __unlock_done: ["API servers refuse each kubeconfig that {{ pki_user }} has got so far."]
-    __unlock_next: ["delete the role bindings that you have made for {{ pki_user }}, before somebody else gets this name."]
-  when: pki_user_revoke | default(false) | bool
+    __unlock_done: "{{ ['API servers refuse each kubeconfig that ' ~ pki_user ~ ' has got so far.'] if pki_user_revoke | default(false) | bool else [] }}"
+    __unlock_next: >-
+      {{ ['delete the role bindings that you have made for ' ~ pki_user ~ ', before somebody else gets this name.'] if pki_user_revoke | default(false) | bool else [] }}

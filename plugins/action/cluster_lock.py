@@ -29,6 +29,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _maintenance
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import (
     _claim,
+    _history,
     _holder,
     _lock_directory,
     _renewer,
@@ -165,6 +166,7 @@ class ActionModule(_host_action.HostAction):
             if document:
                 memory.document = _document.merge(memory.document, document)
                 memory.with_records.append(host)
+                memory.unfinished[host] = list(answer.unfinished)
             elif answer.records:
                 memory.unverified.append(host)
         if update.changed:
@@ -181,9 +183,11 @@ class ActionModule(_host_action.HostAction):
         """
         deadline = time.monotonic() + _claim.LIFE_SECONDS + _claim.RENEWAL_SECONDS
         first_answer = None
+        # So the run is in the history before its first change.
+        record = _history.RunRecorder().build_record(claim, over=False, now=_run_lock.format_now())
         while True:
             asked_at = time.time()
-            answer = self._run_script(_claim.build_script(claim))
+            answer = self._run_script(_claim.build_script(claim, record=record))
             if not answer.holder:
                 return answer, asked_at
             if first_answer is None:

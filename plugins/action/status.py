@@ -39,6 +39,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _report,
     _reservation_notes,
     _text,
+    _unfinished_runs,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._report_types import StatusReport
@@ -144,6 +145,7 @@ def collect_facts(
         drill=_status_model.DrillState(drill["time"], drill["snapshot"], drill["begun"]),
         timers=_timers.find_timers(task_vars.get("ansible_inventory_sources") or []),
         outdated=tuple(memory.findings),
+        unfinished=_unfinished_runs.parse(memory.unfinished),
         pinned=_read_pinned_versions(arguments["checksum_file"]),
         machines=_MachineSettingsReader(templar, task_vars).read(variables),
         kubeadm_files=_judge_kubeadm_files(variables, store, now=now),

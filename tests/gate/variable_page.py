@@ -39,7 +39,7 @@ SUBJECTS = {
     "Upgrades and reboots": "upgrade_* reboot_* cluster_window_* maintenance_*",
     "Adopting a kubeadm cluster": "adopt_*",
     "Removing hosts": "remove_* reset_* cluster_lost_hosts cluster_start_empty",
-    "Teams and pipelines": "cluster_plan_* cluster_hooks cluster_history_length cluster_lock_* pki_allow_workspace",
+    "Teams and pipelines": "cluster_plan_* cluster_hooks cluster_history_length cluster_allow_outdated_checkout cluster_lock_* pki_allow_workspace",
 }
 TEMPLATES = "*_template node_unit_templates"
 PLUMBING = "addons_flannel_store artifacts_state container_runtime_archives etcd_flannel upgrade_minor workers_network_ready_path"

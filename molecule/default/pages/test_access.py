@@ -45,9 +45,9 @@ def test_user_works_in_one_namespace_until_the_access_is_revoked(editing_reader)
     assert read_statuses(anna, f"{SHOP}/secrets", "/api") == [500, 500]
 
 
-def test_pipeline_works_in_one_namespace(reader, inventory):
-    token = reader.follow("pipeline-access").output.split()[-1]
-    pipeline = TokenApi(inventory / "admin.kubeconfig", token)
+def test_pipeline_works_in_one_namespace(editing_reader):
+    editing_reader.follow("pipeline-access")
+    pipeline = connect(editing_reader.directory / "inventory/deployer.kubeconfig")
     assert read_statuses(pipeline, f"{SHOP}/secrets", f"{SYSTEM}/secrets") == [200, 403]
 
 

@@ -51,7 +51,7 @@ def describe(path: str, *, before: str, after: str) -> list[str]:
 def _format_value(name: str, value: str | None) -> str:
     if value is None:
         return UNSET
-    if _redaction.is_secret_name(name.rpartition(".")[2]) and value not in _redaction.BOOLEAN_WORDS:
+    if any(map(_redaction.is_secret_name, name.split("."))) and value not in _redaction.BOOLEAN_WORDS:
         return _redaction.MASK
     text = _redaction.Redactor().redact(value) or '""'
     return text if len(text) <= MAX_VALUE_LENGTH else f"{text[:MAX_VALUE_LENGTH]}..."

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
     _contact,
     _contact_causes,
     _executions,
+    _journal,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
 
@@ -71,7 +72,8 @@ class HostAction(_base.Action):
             module = args[0] if args else self._task.action
         count_execution(self, kind=_executions.MODULE, name=module)
         execute = super()._execute_module
-        result = run_on_connection(self, lambda: execute(*args, **kwargs), variables=variables)
+        with _journal.note_waiting(self.notes.task):
+            result = run_on_connection(self, lambda: execute(*args, **kwargs), variables=variables)
         result = with_allowed_facts(result, facts=self.FACTS, shared=bool(self._task.run_once))
         if result.get("changed") and not self._task.check_mode:
             # At once, because the run may be interrupted before the task ends.

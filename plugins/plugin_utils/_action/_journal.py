@@ -9,6 +9,7 @@ and have no list of their own.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import hashlib
 import itertools
@@ -56,6 +57,7 @@ class Task:
         is_hook: whether it is a task of the user.
         has_changed: whether a module has reported a change so far.
         has_failed: whether the task has failed.
+        is_waiting: whether it waits for the answer of a module.
     """
 
     host: str = ""
@@ -68,6 +70,7 @@ class Task:
     is_hook: bool = False
     has_changed: bool = False
     has_failed: bool = False
+    is_waiting: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -159,6 +162,22 @@ class Notes:
         _run_folder.append(FILE, [{"id": self._id, "task": vars(self.task), "changes": changes}])
         if changes and self.task.step and not self.only_compares:
             _run_folder.append(f"{_STEPS}/{digest(self.task.host)}", [[self.task.step, self.task.host]])
+
+
+@contextlib.contextmanager
+def note_waiting(task: Task) -> Iterator[None]:
+    """Note that a module is at work. The note stays if the run is interrupted or killed."""
+    if task.is_check:
+        yield
+        return
+    notes = Notes(dataclasses.replace(task, has_changed=False))
+    notes.save(is_waiting=True)
+    try:
+        yield
+    except Exception:
+        notes.save(is_waiting=False)
+        raise
+    notes.save(is_waiting=False)
 
 
 def _serialize_change(change: Change) -> dict[str, Any]:

@@ -33,12 +33,13 @@ SAVED = "saved"
 Verb = Literal["read", "look", "take", "renew", "release"]
 """C(read) and C(take) return the document with the records of the cluster. C(read) and C(look) claim nothing.
 
-C(look) only says whether the claim would be granted.
+C(read) also lists the unfinished runs. C(look) only says whether the claim would be granted.
 """
 
 KEPT_HISTORY_RECORDS = 5000
 
 # The lines of a claim: the uptime at its last renewal, its holder, and a digest of each of its workers or "*".
+# Beside its record, a run has a file with its holder, until it or a later run of its playbook has finished.
 _SCRIPT = """
 save() {
     [ -n "$1" ] && [ -d "${history%/*}/components" ] && mkdir -p "${2%/*}" &&
@@ -47,14 +48,26 @@ save() {
 show() {
     [ ! -e "$records" ] || printf 'records %s\\n' "$(head -c 9000000 "$records")"
 }
+list_unfinished() {
+    for file in "$history"/*.unfinished; do
+        name=${file##*/}
+        renewed=$(head -n 1 "$claims/${name%%.*}" 2>/dev/null)
+        [ -f "$file" ] && [ $((now - ${renewed:--$life})) -ge "$life" ] || continue
+        printf 'unfinished %s\\n' "$(head -c 4000 "$file")"
+    done
+}
 claim() {
+    now=$(cut -d. -f1 /proc/uptime)
     if [ "$verb" = read ]; then
+        list_unfinished
         show && echo claim granted
         return
     fi
     exec 9<"${claims%/*}" && flock -w 10 9 || exit 1
-    save "$record" "$history/$run.json"
+    [ "$verb" = take ] || save "$record" "$history/$run.json"
     if [ "$verb" = release ]; then
+        [ -n "$record" ] || rm -f "$history/$run.json" "$history/$run.$playbook.unfinished"
+        [ -z "$has_finished" ] || rm -f "$history"/*".$playbook.unfinished"
         ls -r "$history" 2>/dev/null | tail -n "+$((kept + 1))" | while read -r name; do rm -f "$history/$name"; done
         rm -f "$claims/$run"
         rmdir "$claims" 2>/dev/null
@@ -79,7 +92,10 @@ claim() {
         echo claim granted
         return
     fi
-    [ "$verb" = renew ] || show
+    if [ "$verb" = take ]; then
+        save "$record" "$history/$run.json" && save "$holder" "$history/$run.$playbook.unfinished"
+        show
+    fi
     if [ -n "$compares" ] && [ "$(cat "$records" 2>/dev/null)" != "$former" ]; then
         show
     else
@@ -117,12 +133,14 @@ class Answer:
         holder: A description of the other run, if one holds the lock.
         renewed: A value that changes whenever the other run renews its claim.
         records: The document that the host has, or SAVED if it has stored the one that was sent. Empty if it has none.
+        unfinished: The holder of each run that has ended early, as JSON, the oldest first.
     """
 
     error: str = ""
     holder: str = ""
     renewed: str = ""
     records: str = ""
+    unfinished: Sequence[str] = ()
 
 
 def build_script(
@@ -132,15 +150,17 @@ def build_script(
     record: Mapping[str, Any] | None = None,
     document: str = "",
     former: str | None = None,
+    has_finished: bool = False,
 ) -> bytes:
     """Return the input for C(sh) on a host. Only a host that belongs to a cluster stores a record or a document.
 
     Args:
         claim: The claim of this run.
         verb: What to do with it.
-        record: The history record of this run, to be stored.
+        record: The history record of this run, to be stored. A release without one deletes it.
         document: The signed records of the cluster, to be stored.
         former: If given, the host stores the document only in place of this one. If it has another, it returns that.
+        has_finished: Whether the run that releases its claim has come to its end.
     """
     variables = {
         "verb": verb,
@@ -154,16 +174,18 @@ def build_script(
         "life": str(LIFE_SECONDS),
         "run": claim.run,
         "holder": json.dumps(claim.holder),
-        "hosts": "\n".join(hash_host_name(worker) for worker in claim.workers) or "*",
+        "playbook": hash_name(claim.holder.get("playbook", "").removesuffix(".yml")),
+        "has_finished": "yes" if has_finished else "",
+        "hosts": "\n".join(hash_name(worker) for worker in claim.workers) or "*",
         "record": json.dumps(record) if record else "",
     }
     assignments = "".join(f"{name}={shlex.quote(value)}\n" for name, value in variables.items())
     return (assignments + _SCRIPT).encode()
 
 
-def hash_host_name(host: str) -> str:
-    """Return a short ID of a host that is safe in the name of a file and in the script."""
-    return hashlib.sha256(host.encode()).hexdigest()[:12]
+def hash_name(name: str) -> str:
+    """Return a short ID of a host or a playbook that is safe in the name of a file and in the script."""
+    return hashlib.sha256(name.encode()).hexdigest()[:12]
 
 
 def parse_answer(stdout: str, stderr: str) -> Answer:
@@ -171,7 +193,8 @@ def parse_answer(stdout: str, stderr: str) -> Answer:
     lines = stdout.splitlines()
     words = _find_value(reversed(lines), prefix="claim ").split(maxsplit=2)
     if words == ["granted"]:
-        return Answer(records=_find_value(lines, prefix="records "))
+        unfinished = tuple(line.removeprefix("unfinished ") for line in lines if line.startswith("unfinished "))
+        return Answer(records=_find_value(lines, prefix="records "), unfinished=unfinished)
     if not words or words[0] != "held":
         return Answer(error=to_one_line(stderr) or "it gave no answer")
     renewed = words[1] if len(words) > 1 else ""

@@ -32,8 +32,14 @@ _FIELDS = {
 """Hosts keep their records, so a later version may only add fields."""
 _WINDOW = "has_window_ended"
 """An optional field of a finished run."""
+_OPTIONS = "options"
+"""An optional field with the extra variables of a run."""
+
+_ACCESS = "access_record"
+"""The only module that changes the cluster without contacting a host."""
 
 _PHRASES = {
+    _ACCESS: "recorded a new or revoked kubeconfig",
     "addon_records": "changed add-ons",
     "addons": "changed add-ons",
     "adopted_host": "moved components from or to kubeadm",
@@ -86,19 +92,20 @@ class RunRecorder:
     def read(self, notes: Iterable[tuple[str, _journal.Task, Sequence[_journal.Change]]]) -> None:
         """Take in new entries of the journal. A restart without an answer stays, with the reason of the plan."""
         for task_id, task, changes in notes:
-            if task.is_check or task.is_local:
+            if task.is_check or (task.is_local and task.module != _ACCESS):
                 continue
             restart_reasons = {change.name: change.reason for change in changes if change.reason}
             self._tasks[task_id] = (task, restart_reasons)
 
     def build_record(self, claim: _claim.Claim, *, over: bool, now: str) -> dict[str, Any] | None:
-        """Return the record of the run, or None if it has changed nothing.
+        """Return the record of the run, or None if it has ended without a change.
 
         C(over) says that the run has ended, well or not. The record has no messages, because they may have secrets.
         """
         changes: dict[str, list[str]] = {}
         restarts: dict[tuple[str, str], list[str]] = {}
         last_failure = ""
+        interrupted = ""
         for task, restart_reasons in self._tasks.values():
             if task.has_changed:
                 changes.setdefault(task.module, []).append(task.host)
@@ -106,7 +113,10 @@ class RunRecorder:
                 restarts.setdefault((component, reason), []).append(task.host)
             if task.has_failed:
                 last_failure = f"{task.module} on {task.host}"
-        if not changes and not restarts:
+            if task.is_waiting:
+                interrupted = f"{task.module} on {task.host}"
+        # A module that has not answered may have changed something.
+        if over and not (changes or restarts or (interrupted and self.absent is None)):
             return None
 
         if self.absent is not None:
@@ -121,7 +131,7 @@ class RunRecorder:
             **claim.holder,
             "until": now,
             "state": state,
-            "failure": "" if state == FINISHED else last_failure,
+            "failure": (interrupted or last_failure) if state == FAILED else "",
             "absent": self.absent or [],
             **window,
             "changes": {module: _deduplicate(hosts) for module, hosts in changes.items()},
@@ -148,8 +158,8 @@ def merge_records(records: Iterable[Any], *, limit: int) -> list[dict[str, Any]]
             continue
         known_fields = {name: record.get(name) for name in _FIELDS}
         if not any(find_problems("record", known_fields)):
-            window = {_WINDOW: True} if record.get(_WINDOW) else {}
-            valid.append({**known_fields, **window})
+            optional_fields = {name: record[name] for name in (_WINDOW, _OPTIONS) if record.get(name)}
+            valid.append({**known_fields, **optional_fields})
     valid.sort(key=lambda record: (record["state"] != RUNNING, record["until"]))
     by_run = {record["run"]: record for record in valid}
     newest_runs = sorted(by_run)[-limit:]
@@ -177,7 +187,8 @@ def _format_record(record: Mapping[str, Any]) -> Iterator[str]:
     text = {name: to_one_line(record[name]) for name in _TEXT_FIELDS}
     limit = f" --limit {text['limit']}" if text["limit"] else ""
     commit = f", commit {text['commit']}" if text["commit"] else ""
-    yield f"{text['since']} {text['playbook']}{limit}, by {text['user']} on {text['machine']}{commit}"
+    options = f" {to_one_line(str(record[_OPTIONS]))}" if _OPTIONS in record else ""
+    yield f"{text['since']} {text['playbook']}{limit}{options}, by {text['user']} on {text['machine']}{commit}"
     yield from _format_changes(record["changes"])
     for restart in record["restarts"]:
         component = to_one_line(restart["component"])

@@ -6,21 +6,26 @@
 from __future__ import annotations
 
 import os
+import re
+import shlex
 import socket
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _git
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 USER_VARIABLES = ("GITLAB_USER_LOGIN", "GITHUB_ACTOR", "SUDO_USER")
 """Variables of the environment that name the person behind a shared account."""
+
+_PLAIN_VALUE = re.compile(r"[\w.,/@+-]+")
 
 
 def describe_run(variables: Mapping[str, Any]) -> dict[str, str]:
     """Return what other users see of this run, in the lock and in the history.
 
-    Nothing verifies these values. Extra variables are left out, because they may be secrets.
+    Nothing verifies these values.
     """
     options = _ansible.get_command_line()
     playbooks = [os.path.basename(str(path)) for path in options.get("args") or ()]
@@ -33,7 +38,21 @@ def describe_run(variables: Mapping[str, Any]) -> dict[str, str]:
         "playbook": " ".join(name.removeprefix("quorate.kubernetes.") for name in playbooks),
         "limit": str(options.get("subset") or ""),
         "commit": _describe_commit(inventory_directory) or awx_revision[:12],
+        "command": shlex.join(str(path) for path in options.get("args") or ()),
+        "options": _format_extra_variables(options.get("extra_vars") or ()),
     }
+
+
+def _format_extra_variables(texts: Iterable[str]) -> str:
+    """Return the options of the collection that were given as NAME=VALUE, without secrets and confirmations."""
+    specs = _expressions.load_declared_variables().specs
+    words = []
+    for assignment in " ".join(texts).split():
+        name, _equals, value = assignment.partition("=")
+        is_public = name in specs and not specs[name].get("no_log") and not name.endswith("_confirmed")
+        if is_public and _PLAIN_VALUE.fullmatch(value):
+            words += ["-e", assignment]
+    return " ".join(words)
 
 
 def _find_person(variables: Mapping[str, Any]) -> str:

@@ -50,7 +50,7 @@ class LockDirectory:
 
     def get_renewer_file(self, host: str) -> Path:
         """Return the file that the renewer of a host keeps locked while it lives."""
-        return self.path / f"{_claim.hash_host_name(host)}.renewer"
+        return self.path / f"{_claim.hash_name(host)}.renewer"
 
     def begin(self, claim: _claim.Claim, *, hosts: Sequence[str]) -> None:
         """Store the claim, and the hosts that are asked to grant it. A later call may name other hosts."""
@@ -87,16 +87,16 @@ class LockDirectory:
             return 0
 
     def mark_offer_seen(self, host: str, offer_time: int, *, is_stored: bool = False) -> None:
-        self._write(f"{_claim.hash_host_name(host)}.saw", {"time": offer_time, "is_stored": is_stored})
+        self._write(f"{_claim.hash_name(host)}.saw", {"time": offer_time, "is_stored": is_stored})
 
     def has_seen_offer(self, host: str) -> bool:
         """Return whether the renewer of a host has dealt with the latest offer."""
-        seen = self._read(f"{_claim.hash_host_name(host)}.saw")
+        seen = self._read(f"{_claim.hash_name(host)}.saw")
         return seen.get("time") == self.read_offer_time()
 
     def has_stored_offer(self, host: str) -> bool:
         """Return whether a host has the records of the latest offer."""
-        seen = self._read(f"{_claim.hash_host_name(host)}.saw")
+        seen = self._read(f"{_claim.hash_name(host)}.saw")
         return seen.get("time") == self.read_offer_time() and bool(seen["is_stored"])
 
     def is_offer_safe(self) -> bool:
@@ -107,7 +107,7 @@ class LockDirectory:
 
     def save_answer(self, host: str, answer: _claim.Answer, *, asked_at: float) -> None:
         """Store the answer of a host. A lost connection does not end an earlier grant, but another holder does."""
-        name = _claim.hash_host_name(host)
+        name = _claim.hash_name(host)
         if not answer.error:
             granted_at = asked_at
         elif answer.holder:
@@ -118,7 +118,7 @@ class LockDirectory:
 
     def find_missing_claims(self) -> dict[str, str]:
         """Return the hosts whose claim the run cannot rely on now, each with the reason."""
-        answers = {host: self._read(_claim.hash_host_name(host)) for host in self.read_hosts()}
+        answers = {host: self._read(_claim.hash_name(host)) for host in self.read_hosts()}
         missing = {}
         for host, answer in answers.items():
             # The monotonic clock would stand still while a laptop sleeps.

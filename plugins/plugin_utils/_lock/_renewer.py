@@ -93,7 +93,10 @@ class LockRenewer:
                     self._renew(progress, journal)
                 with release_context():
                     record = self._build_record(progress, journal, over=True)
-                    self._run_script(_claim.build_script(self._claim, "release", record=record))
+                    has_finished = self._recorder.absent is not None
+                    self._run_script(
+                        _claim.build_script(self._claim, "release", record=record, has_finished=has_finished)
+                    )
             finally:
                 # Never return into the task.
                 os._exit(0)

@@ -154,6 +154,25 @@ def _adapt_secret(secret: Manifest) -> str | None:
     return "returns with a new token. Update the clients that use it."
 
 
+def _note_account(account: Manifest) -> str | None:
+    if account["metadata"]["name"] == "default":
+        return None
+    return "returns with a new UID, so ITS FORMER TOKENS END. Give new ones to pipelines and other clients outside."
+
+
+def _note_binding(binding: Manifest) -> str | None:
+    """Somebody may have deleted it on purpose. The accounts of its own namespace are a part of the application."""
+    subjects = [
+        f"{subject['kind'].lower()} {subject['name']}"
+        for subject in binding.get("subjects") or ()
+        if subject["kind"] != "ServiceAccount"
+        or subject.get("namespace") not in (None, binding["metadata"].get("namespace"))
+    ]
+    if not subjects:
+        return None
+    return f"GIVES ACCESS BACK to {', '.join(subjects)}, with the role {binding['roleRef']['name']}."
+
+
 def _note_address(service: Manifest) -> str | None:
     entries = service.get("status", {}).get("loadBalancer", {}).get("ingress", [])
     addresses = ", ".join(entry.get("ip") or entry.get("hostname", "") for entry in entries)
@@ -197,14 +216,17 @@ def _note_volume_snapshot(snapshot: Manifest) -> str:
 
 
 _ADAPTERS: Mapping[str, Callable[[Manifest], str | None]] = {
+    "ClusterRoleBinding.rbac.authorization.k8s.io": _note_binding,
     "DaemonSet.apps": _note_daemon_set,
     "Deployment.apps": _note_deployment,
     "Job.batch": _adapt_job,
     "PersistentVolume": _adapt_volume,
     "PersistentVolumeClaim": _adapt_claim,
     "Pod": _adapt_pod,
+    "RoleBinding.rbac.authorization.k8s.io": _note_binding,
     "Secret": _adapt_secret,
     "Service": _note_address,
+    "ServiceAccount": _note_account,
     "StatefulSet.apps": _note_stateful_set,
     _VOLUME_SNAPSHOT: _note_volume_snapshot,
 }

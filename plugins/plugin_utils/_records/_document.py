@@ -17,7 +17,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any, NotRequired, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _applied, _revision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _access, _applied, _revision
 
 
 class RotationStatus(TypedDict):
@@ -77,6 +77,7 @@ class Document:
     passphrases: PassphraseStatus = dataclasses.field(default_factory=lambda: PassphraseStatus(number=0, change=""))
     scale: ScaleCopy = dataclasses.field(default_factory=lambda: ScaleCopy(number=0, record=""))
     applied: _applied.Applied | None = None
+    access: _access.Access = dataclasses.field(default_factory=dict)
 
 
 def merge(*documents: Document) -> Document:
@@ -100,6 +101,7 @@ def merge(*documents: Document) -> Document:
         passphrases=passphrases,
         scale=scale,
         applied=max(all_applied, key=lambda applied: applied["number"], default=None),
+        access=_access.merge(document.access for document in documents),
     )
 
 

@@ -30,6 +30,7 @@ class Memory:
             there are no keys yet.
         document: The documents of the hosts, merged.
         with_records: The hosts that have returned a document with a valid signature.
+        unfinished: What each of these hosts says about runs that have ended early. Only a run without the lock asks.
         unverified: The hosts that have returned another document.
         silent: The hosts that have not answered, each with the reason.
         is_outdated: Whether the topology has to be computed again, because it lacks addresses or records have changed.
@@ -50,6 +51,7 @@ class Memory:
     secrets: list[str] = dataclasses.field(default_factory=list)
     document: _document.Document = dataclasses.field(default_factory=_document.Document)
     with_records: list[str] = dataclasses.field(default_factory=list)
+    unfinished: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     unverified: list[str] = dataclasses.field(default_factory=list)
     silent: dict[str, str] = dataclasses.field(default_factory=dict)
     is_outdated: bool = False

@@ -205,6 +205,7 @@ class NodeState:
     since: float = 0.0
     version: str = ""
     cordoned: bool = False
+    cordoned_by_run: bool = False
     waits_for_cloud: bool = False
     pool: str = ""
     problem: str = ""  # as the agent of a pool reports it
@@ -303,6 +304,17 @@ class MachineSettings:
 
 
 @dataclasses.dataclass(frozen=True)
+class UnfinishedRun:
+    """A run that was interrupted or has failed. C(arguments) are those of ansible-playbook that repeat it."""
+
+    playbook: str
+    user: str
+    machine: str
+    since: str
+    arguments: str
+
+
+@dataclasses.dataclass(frozen=True)
 class ClusterFacts:
     """Everything that is known about a cluster at one time.
 
@@ -322,6 +334,7 @@ class ClusterFacts:
         drill: the drills of the latest backup.
         timers: those of this control node.
         outdated: why the masters consider the inventory or pki of this control node outdated.
+        unfinished: the runs that have ended early, the oldest first.
         pinned: package and version of each entry in the checksum file.
         settings: settings of the inventory.
         machines: the hosts of this run and the pools, by name.
@@ -344,6 +357,7 @@ class ClusterFacts:
     drill: DrillState = DrillState()
     timers: Timers = dataclasses.field(default_factory=Timers)
     outdated: tuple[_finding.Finding, ...] = ()
+    unfinished: tuple[UnfinishedRun, ...] = ()
     pinned: Collection[tuple[str, str]] = ()
     settings: StatusSettings = dataclasses.field(default_factory=StatusSettings)
     machines: Mapping[str, MachineSettings] = dataclasses.field(default_factory=dict)

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model i
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import get_maintenance
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _symptoms, _unfinished_runs
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._model import ClusterFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import (
     API,
@@ -150,7 +150,11 @@ def _check_cordons(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[S
     if cordoned:
         most_urgent = min(cordoned, key=lambda name: (name not in blocking, name))
         what = f"{show_hosts(cordoned)} {conjugate_be(cordoned)} cordoned"
-        yield StatusFinding(WARNING, NODES, what, f"kubectl uncordon {to_node_name(most_urgent)}", cordoned)
+        command = f"kubectl uncordon {to_node_name(most_urgent)}"
+        if facts.unfinished and facts.api.nodes[most_urgent].cordoned_by_run:
+            what += f", and {facts.unfinished[-1].playbook} has not finished"
+            command = _unfinished_runs.format_command(facts, facts.unfinished[-1])
+        yield StatusFinding(WARNING, NODES, what, command, cordoned)
 
 
 def _check_cloud_taints(facts: ClusterFacts) -> Iterator[StatusFinding]:

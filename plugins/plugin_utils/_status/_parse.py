@@ -356,6 +356,7 @@ def _parse_node(entry: Mapping[str, Any]) -> NodeState:
         since=parse_api_time(entry.get("since")),
         version=sanitize_text(entry.get("version")).lstrip("v"),
         cordoned=bool(entry.get("cordoned")),
+        cordoned_by_run=bool(entry.get("cordoned_by")),
         waits_for_cloud=_cloud_plan.is_tainted(taints),
         pool=sanitize_text(labels.get(_pools_model.POOL)),
         problem=sanitize_text(annotations.get(_pools_model.PROBLEM)),

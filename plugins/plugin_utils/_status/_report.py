@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _reservation_notes,
     _symptoms,
     _terms,
+    _unfinished_runs,
     _version_notes,
     _volume_backups,
 )
@@ -74,6 +75,7 @@ def build_report(facts: ClusterFacts) -> StatusReport:
 
 def _build_notes(facts: ClusterFacts) -> list[dict[str, str]]:
     notes = [{"category": _terms.VERSIONS, "what": what} for what in _version_notes.build_notes(facts)]
+    notes.extend(_unfinished_runs.build_notes(facts))
     notes.extend(_hardening.build_notes(facts.machines))
     notes.extend(_hardening.build_sandbox_notes(is_strict=facts.topology["sandbox"]["is_strict"]))
     reserves_by_default = facts.topology["scale"]["node_protection"]

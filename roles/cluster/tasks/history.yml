@@ -11,3 +11,17 @@
     __cluster_runs: "{{ ansible_play_hosts | map('extract', hostvars, '__cluster_history') | map(attribute='runs', default=[]) | flatten(1) }}"
   # One list for all hosts.
   run_once: true
+
+- name: Find the users with a valid kubeconfig
+  quorate.kubernetes.access_record:
+    state: listed
+  register: __cluster_access
+  # One list for all hosts.
+  run_once: true
+
+- name: List the users with a valid kubeconfig
+  ansible.builtin.debug:
+    msg: "{{ __cluster_access.lines }}"
+  when: __cluster_access.lines | length > 0
+  # One list for all hosts.
+  run_once: true

@@ -16,6 +16,7 @@ __drill_timer:
   unit_template: "{{ pki_backup_unit_template }}"
   timer_template: "{{ pki_backup_timer_template }}"
   schedule: "{{ drill_schedule }}"
+  cron: 0 10 * * 2
   user: "{{ drill_user }}"
   failure_unit: "{{ drill_failure_unit }}"
   command: "{{ __pki_inventories + drill_arguments | quorate.kubernetes.as_list + ['quorate.kubernetes.drill'] }}"

@@ -3,7 +3,8 @@
   ansible.builtin.import_tasks: check_user.yml
 
 - name: Record the revocation for later runs
-  quorate.kubernetes.revocation_record:
+  quorate.kubernetes.access_record:
+    state: revoked
     user: "{{ pki_user }}"
     pki_directory: "{{ pki_directory }}"
   register: __pki_revocation

@@ -1,5 +1,14 @@
 ---
 # A timer of the control node that runs a playbook. The caller sets __pki_timer, as in vars/main/timers.yml.
+- name: Check that the control node runs systemd
+  ansible.builtin.assert:
+    that: __pki_has_systemd | bool
+    fail_msg: |-
+      No timer was installed, because this control node does not run systemd. Add this line with 'crontab -e' instead:
+      {{ __pki_timer.cron }} {{ __pki_cron_command | replace('%', '\%') }}
+    quiet: true
+  when: __pki_timer.installed | bool
+
 - name: Check that the timer would work
   quorate.kubernetes.timer_check:
     command: "{{ __pki_timer_program + __pki_timer.command[:-1] + __pki_timer_trial }}"

@@ -30,8 +30,17 @@
     passphrase: "{{ pki_passphrase }}"
   register: pki_user_written
 
-- name: Summarize the run
+- name: Record the kubeconfig for the playbook history
+  quorate.kubernetes.access_record:
+    state: issued
+    user: "{{ pki_user }}"
+    groups: "{{ pki_user_groups | quorate.kubernetes.as_declared('pki_user_groups') }}"
+    until: "{{ pki_user_written.not_after }}"
+  when: pki_user_written is changed  # noqa: no-handler
+
+- name: Note what to do with the file
   quorate.kubernetes.summary:
+    state: noted
     next:
       - >-
         {{ pki_user_written.path }} is valid until {{ pki_user_written.not_after }}. Send it over a safe channel.

@@ -15,7 +15,7 @@ PEER = "198.51.100.7"
 def define():
     files = [
         {"path": RULES, "content": render("rules.nft")},
-        {"path": f"/usr/local/lib/quorate/{SCRIPT.name}", "content": SCRIPT.read_text()},
+        {"path": f"/usr/local/lib/quorate/{SCRIPT.name}", "content": f"{{{{ lookup('file', '{SCRIPT}') }}}}"},
     ]
     return {"name": "pod-firewall", "unit": render("service", sandbox=_sandbox.COMMON), "files": files}
 

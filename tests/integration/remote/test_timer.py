@@ -62,7 +62,7 @@ def project(tmp_path):
     return tmp_path
 
 
-def schedule(project, playbook, *options, host=(), **variables):
+def schedule(project, playbook, *options, host=(), has_systemd=True, **variables):
     master = {
         "node_address": "198.18.0.10",
         "ansible_connection": "local",
@@ -86,6 +86,7 @@ def schedule(project, playbook, *options, host=(), **variables):
         "-i",
         "inventory/hosts.json",
         f"quorate.kubernetes.{playbook}",
+        f"--extra-vars=__pki_has_systemd={has_systemd}",
         *options,
     ]
     done = subprocess.run(
@@ -227,3 +228,14 @@ def test_timer_of_another_cluster_is_not_replaced(project, playbook, name):
     assert (project / f"{name}.service").read_text() == other
     assert f"--inventory={project}/inventory/hosts.json" in own.read_text()
     assert f"use the name {own.stem} " in output
+
+
+def test_control_node_without_systemd_gets_a_line_for_cron(project):
+    code, output = schedule(project, "schedule_backup", has_systemd=False, pki_backup_arguments=ARGUMENTS)
+    assert (code, list(project.glob("*.service"))) == (2, []), output
+    line = re.search(r"@daily (cd .*? quorate\.kubernetes\.backup)", output)[1]
+    tasks = [{"assert": {"that": "pki_archive_passphrase is defined"}}]
+    (project / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+    # cron takes the backslash away.
+    command = line.replace("\\%", "%").replace("quorate.kubernetes.backup", "play.yml")
+    subprocess.run(["/bin/sh", "-c", command], env={"PATH": "/usr/bin:/bin"}, stdin=subprocess.DEVNULL, check=True)

@@ -7,6 +7,7 @@ __pki_renewal_timer:
   unit_template: "{{ pki_renewal_unit_template }}"
   timer_template: "{{ pki_renewal_timer_template }}"
   schedule: "{{ pki_renewal_schedule }}"
+  cron: "@weekly"
   user: "{{ pki_renewal_user }}"
   failure_unit: "{{ pki_renewal_failure_unit }}"
   command: "{{ __pki_renewal_command }}"
@@ -19,6 +20,7 @@ __pki_backup_timer:
   unit_template: "{{ pki_backup_unit_template }}"
   timer_template: "{{ pki_backup_timer_template }}"
   schedule: "{{ pki_backup_schedule }}"
+  cron: "@daily"
   user: "{{ pki_backup_user }}"
   failure_unit: "{{ pki_backup_failure_unit }}"
   command: "{{ __pki_inventories + pki_backup_arguments | quorate.kubernetes.as_list + ['quorate.kubernetes.backup'] }}"
@@ -51,6 +53,12 @@ __pki_timer_settings:
 
 # Long enough for an upgrade that takes all night. The arguments of the user come later, and take precedence.
 __pki_timer_options: [--extra-vars=cluster_lock_timeout=43200]
+
+__pki_has_systemd: "{{ '/run/systemd/system' is directory }}"
+__pki_cron_command: >-
+  cd {{ __pki_timer_directory | quote }} &&
+  {{ (['env'] + __pki_timer_environment.items() | map('join', '=') | list + __pki_timer_program + __pki_timer_options + __pki_timer.command)
+  | map('quote') | join(' ') }}
 
 __pki_timer_trial:
   - --check

@@ -113,3 +113,36 @@ def test_only_a_host_of_a_cluster_keeps_the_records(ask, tmp_path):
     assert ask("a", verb="renew", document="it's 1").records == _claim.SAVED
     assert ask("a").records == ask("b", verb="read").records == "it's 1"
     assert [path.name for path in claims.directory(tmp_path).iterdir()] == ["a"]
+
+
+@pytest.fixture
+def ask_member(ask, tmp_path):
+    claims.history(tmp_path).with_name("components").mkdir(parents=True)
+    return ask
+
+
+def list_unfinished(ask):
+    return [json.loads(holder)["user"] for holder in ask("reader", verb="read").unfinished]
+
+
+def test_run_is_recorded_with_its_claim_and_forgotten_if_it_changes_nothing(ask_member, tmp_path):
+    ask_member("a", record={"state": "running"})
+    assert ask_member("refused", record={"state": "running"}).holder
+    assert [path.name for path in claims.history(tmp_path).glob("*.json")] == ["a.json"]
+    assert list_unfinished(ask_member) == []
+    ask_member("a", verb="release")
+    assert list(claims.history(tmp_path).iterdir()) == []
+
+
+@pytest.mark.parametrize("is_released", [True, False])
+def test_run_is_unfinished_until_its_playbook_has_finished(ask_member, tmp_path, is_released):
+    ask_member("a", record={"state": "running"})
+    if is_released:
+        ask_member("a", verb="release", record={"state": "failed"})
+    else:
+        age(tmp_path, "a", _claim.LIFE_SECONDS)
+    ask_member("b", holder={**ANNA, "playbook": "backup"}, verb="release", has_finished=True)
+    ask_member("c", verb="release")
+    assert list_unfinished(ask_member) == ["anna"]
+    ask_member("d", verb="release", has_finished=True)
+    assert list_unfinished(ask_member) == []

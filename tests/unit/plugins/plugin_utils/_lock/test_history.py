@@ -86,3 +86,10 @@ def test_modules_with_the_same_effect_share_a_line_and_unknown_ones_are_listed()
     changes = {"lineinfile": ["m1"], "file": ["m1", "m2"], "later_thing": ["m3"]}
     lines = _history.format_report([{**record(RESTART), "changes": changes}])
     assert lines[1:3] == ["  changed files on m1, m2", "  changed later thing on m3"]
+
+
+def test_run_is_listed_before_its_first_change_and_stays_if_a_module_is_interrupted():
+    assert record([], over=False)["state"] == "running"
+    waiting = [note("w2", "node", is_waiting=True)]
+    assert "node on w2" in _history.format_report([record(waiting)])[-1]
+    assert record([*waiting, note("w2", "node")]) is None

@@ -274,3 +274,15 @@ def test_short_name_of_a_custom_resource_does_not_blame_the_snapshot():
     with pytest.raises(_selection.RestoreError, match=r"certificate\.cert-manager\.io/web") as caught:
         export(build("Certificate", "web", version="cert-manager.io/v1"), names=["cert/web"])
     assert not isinstance(caught.value, _selection.NotInSnapshotError)
+
+
+def test_notes_say_whose_access_returns_and_which_tokens_end():
+    own = {"kind": "ServiceAccount", "name": "web", "namespace": NAMESPACE}
+    others = [{"kind": "User", "name": "carl"}, {**own, "name": "deployer", "namespace": "ci"}]
+    bindings = [
+        build("RoleBinding", name, version="rbac.authorization.k8s.io/v1", subjects=subjects, roleRef={"name": "edit"})
+        for name, subjects in (("own", [own]), ("people", [own, *others]))
+    ]
+    _manifests, [access, tokens] = export(*bindings, build("ServiceAccount", "web"), build("ServiceAccount", "default"))
+    assert "to user carl, serviceaccount deployer, with the role edit" in access
+    assert tokens.startswith("serviceaccount/web ")

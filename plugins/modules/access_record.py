@@ -6,28 +6,45 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: revocation_record
-short_description: Internal. Record that all kubeconfigs of a user are revoked
+module: access_record
+short_description: Internal. Record that a user has got a kubeconfig or has lost all, or list the users
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Adds a line to C(expelled_hosts.txt) beside the inventory, and stores it on the masters and etcd members.
+  - The masters and etcd members store the list. A revocation also adds a line to C(expelled_hosts.txt) beside the inventory.
   - Each call revokes what was issued until then, so it always reports a change.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
+  groups:
+    description:
+      - Groups of the new kubeconfig.
+    type: list
+    elements: str
+    default: []
   pki_directory:
     description:
-      - Directory of the CAs. The revocation lasts until they expire.
+      - Directory of the CAs. A revocation lasts until they expire.
     type: path
+    default: ""
+  state:
+    description:
+      - What has happened. V(listed) only returns a line for each user with a valid kubeconfig.
+    type: str
+    choices: [issued, listed, revoked]
     required: true
+  until:
+    description:
+      - Last day of the new kubeconfig.
+    type: str
+    default: ""
   user:
     description:
       - Name of the user.
     type: str
-    required: true
+    default: ""
 """
 
 EXAMPLES = r"""

@@ -1,0 +1,40 @@
+"""The lines that name changed flags and keys."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._setting_changes import describe
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_unit_arguments
+
+
+def unit(flags):
+    return f"[Service]\nExecStart=/opt/program \\\n{format_unit_arguments({'same': 1, **flags})}\nRestart=always\n"
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "line"),
+    [
+        ({}, {"v": 2}, "--v: (unset) -> 2"),
+        ({"a": "x y"}, {"a": "z"}, "--a: x y -> z"),
+        ({"token-auth-file": "/a"}, {}, "--token-auth-file: /a -> (unset)"),
+        ({"client-secret": "old"}, {"client-secret": "new"}, "--client-secret: (secret) -> (secret)"),
+        ({}, {"url": "https://anna:hidden@example.com"}, "--url: (unset) -> https://(secret)@example.com"),
+    ],
+)
+def test_flags(old, new, line):
+    assert describe("/a.service", before=unit(old), after=unit(new)) == [line]
+
+
+@pytest.mark.parametrize(
+    ("path", "before", "after", "lines"),
+    [
+        ("/a.yaml", "a: 1\nb:\n  c: [x]\n", "a: 1\nb:\n  c:\n    - x\n    - y\n", ["b.c: x -> x,y"]),
+        ("/a.yaml", "a: 1\n", "a: 1\nheaders:\n  X-Token:\n    - hidden\n", ["headers.X-Token: (unset) -> (secret)"]),
+        ("/a.yaml", "a: 1\n", "a: 1\nsecret:\n  value: hidden\n", ["secret.value: (unset) -> (secret)"]),
+        ("/a.toml", "[debug]\nlevel = 'info'\n", "[debug]\nlevel = 'warn'\n", ["debug.level: info -> warn"]),
+        ("/new.yaml", "", "a: 1\n", []),
+    ],
+)
+def test_keys(path, before, after, lines):
+    assert describe(path, before=before, after=after) == lines
