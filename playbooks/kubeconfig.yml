@@ -60,6 +60,8 @@
 - name: Release the run lock
   import_playbook: stages/unlock.yml
   vars:
-    __unlock_done: "{{ ['API servers refuse each kubeconfig that ' ~ pki_user ~ ' has got so far.'] if pki_user_revoke | default(false) | bool else [] }}"
+    __kubeconfig_revokes: "{{ pki_user_revoke | default(false) | bool }}"
+    __unlock_done: "{{ ['API servers refuse each kubeconfig that ' ~ pki_user ~ ' has got so far.'] if __kubeconfig_revokes | bool else [] }}"
     __unlock_next: >-
-      {{ ['delete the role bindings that you have made for ' ~ pki_user ~ ', before somebody else gets this name.'] if pki_user_revoke | default(false) | bool else [] }}
+      {{ ['delete the role bindings that you have made for ' ~ pki_user ~ ', before somebody else gets this name.']
+      if __kubeconfig_revokes | bool else [] }}
