@@ -22,7 +22,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _setting_changes,
     _shared_files,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import CNI_FILE
 
@@ -482,13 +481,11 @@ def _start_together(components: list[ComponentOnHost]) -> None:
 
 def _build_file_diff(file: _model.File) -> dict[str, str]:
     old_content = _files.read_file(file.path)
-    # A user may have put a secret into a flag or a key.
-    redactor = _redaction.Redactor()
     if old_content is None:
         before = ""
     elif file.secret:
         before = "(secret, other content)\n"
     else:
-        before = redactor.redact(old_content.decode("utf-8", "replace"))
-    after = "(secret)\n" if file.secret else redactor.redact(file.content)
+        before = _setting_changes.hide_secrets(file.path, old_content.decode("utf-8", "replace"))
+    after = "(secret)\n" if file.secret else _setting_changes.hide_secrets(file.path, file.content)
     return {"before_header": file.path, "after_header": file.path, "before": before, "after": after}

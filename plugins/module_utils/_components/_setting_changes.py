@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _settings_file
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
@@ -16,6 +16,7 @@ UNSET = "(unset)"
 MAX_VALUE_LENGTH = 80
 
 _FLAG_LINE = re.compile(r'(?m)^[ \t]*"?(--[\w.-]+)=(.*?)"?(?: \\)?$')
+_YAML_LINE = re.compile(r"( *(?:- )*)([\w./-]+:(?: |$))?(.*)")
 
 
 def _parse_flags(unit: str) -> dict[str, str]:
@@ -48,10 +49,33 @@ def describe(path: str, *, before: str, after: str) -> list[str]:
     ]
 
 
+def hide_secrets(path: str, text: str) -> str:
+    """Return the text of a file for a diff. A user may have put a secret into a flag or a key."""
+    if path.endswith(".yaml"):
+        text = "".join(_hide_below_secret_keys(text))
+    return _redaction.Redactor().redact(text)
+
+
+def _hide_below_secret_keys(text: str) -> Iterator[str]:
+    """Yield the lines of YAML. The name that makes a value secret may stand on an earlier line."""
+    keys_by_depth: dict[int, str] = {}
+    for line in text.splitlines(keepends=True):
+        indent, key, value = _YAML_LINE.match(line).groups("")  # type: ignore[union-attr]
+        if key:
+            keys_by_depth = {depth: name for depth, name in keys_by_depth.items() if depth < len(indent)}
+            keys_by_depth[len(indent)] = key.rstrip(": ")
+        is_secret = value and _is_secret(".".join(keys_by_depth.values()), value)
+        yield f"{indent}{key}{_redaction.MASK}\n" if is_secret else line
+
+
+def _is_secret(name: str, value: str) -> bool:
+    return _redaction.is_secret_name(name) and value not in _redaction.BOOLEAN_WORDS
+
+
 def _format_value(name: str, value: str | None) -> str:
     if value is None:
         return UNSET
-    if any(map(_redaction.is_secret_name, name.split("."))) and value not in _redaction.BOOLEAN_WORDS:
+    if _is_secret(name, value):
         return _redaction.MASK
     text = _redaction.Redactor().redact(value) or '""'
     return text if len(text) <= MAX_VALUE_LENGTH else f"{text[:MAX_VALUE_LENGTH]}..."

@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._setting_changes import describe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._setting_changes import (
+    describe,
+    hide_secrets,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_unit_arguments
 
 
@@ -38,3 +41,18 @@ def test_flags(old, new, line):
 )
 def test_keys(path, before, after, lines):
     assert describe(path, before=before, after=after) == lines
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "X-Token:\n- hidden\n",
+        "a:\n  X-Token:\n    - hidden\n",
+        "secret:\n  value: hidden\n",
+        "- password: |\n    hidden\n",
+    ],
+)
+def test_diff_hides_a_secret_on_a_later_line_and_keeps_the_rest(text):
+    rest = "authorization:\n  mode: Webhook\nmaxPods: 150\n"
+    shown = hide_secrets("/a.yaml", text + rest)
+    assert ("hidden" in shown, shown.endswith(rest)) == (False, True)
