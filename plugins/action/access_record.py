@@ -30,9 +30,9 @@ class ActionModule(_base.LocalAction):
     ERRORS = (_local.LocalError, _record.RecordError, _authority.AuthorityError)
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "groups": {"type": "list", "elements": "str", "default": []},
+        "last_day": {"type": "str", "default": ""},
         "pki_directory": {"type": "path", "default": ""},
         "state": {"type": "str", "choices": ["issued", "listed", "revoked"], "required": True},
-        "until": {"type": "str", "default": ""},
         "user": {"type": "str", "default": ""},
     }
 
@@ -48,7 +48,9 @@ class ActionModule(_base.LocalAction):
         user = arguments["user"]
         if not self._task.check_mode:
             with _memory.edit() as memory:
-                access = _access.add(memory.document.access, user, groups=arguments["groups"], until=arguments["until"])
+                access = _access.add(
+                    memory.document.access, user, groups=arguments["groups"], until=arguments["last_day"]
+                )
                 memory.document = dataclasses.replace(memory.document, access=access)
             self.perform_other("quorate.kubernetes.cluster_records", {}, task_vars)
         is_stored = self._task.check_mode or _lock_directory.get_current().is_offer_safe()

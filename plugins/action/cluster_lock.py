@@ -40,6 +40,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import (
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock._lock_directory import LockDirectory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document, _files, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "host": {"type": "str", "default": ""},
@@ -86,7 +87,8 @@ class ActionModule(_host_action.HostAction):
             play_hosts = set(task_vars["ansible_play_hosts_all"]).intersection(cluster.inventory)
             workers = sorted(play_hosts) if play_hosts.issubset(cluster.only_workers) else []
             run_id = f"{format_timestamp()}-{secrets.token_hex(4)}"
-            claim = _claim.Claim(run_id, _holder.describe_run(task_vars), workers)
+            options = _holder.format_options(_expressions.load_declared_variables().specs)
+            claim = _claim.Claim(run_id, {**_holder.describe_run(task_vars), "options": options}, workers)
         # The playbook heal asks again, with other members.
         lock.begin(claim, hosts=cluster.lock)
         if lock.get_renewer_file(host).exists():

@@ -18,7 +18,7 @@ from typing import Any, ClassVar
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import (

@@ -24,6 +24,11 @@ options:
     type: list
     elements: str
     default: []
+  last_day:
+    description:
+      - When the new kubeconfig ends.
+    type: str
+    default: ""
   pki_directory:
     description:
       - Directory of the CAs. A revocation lasts until they expire.
@@ -35,11 +40,6 @@ options:
     type: str
     choices: [issued, listed, revoked]
     required: true
-  until:
-    description:
-      - Last day of the new kubeconfig.
-    type: str
-    default: ""
   user:
     description:
       - Name of the user.

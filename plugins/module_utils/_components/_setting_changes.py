@@ -9,8 +9,8 @@ import os
 import re
 from collections.abc import Callable, Iterator, Mapping
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _settings_file
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
 
 UNSET = "(unset)"
 MAX_VALUE_LENGTH = 80

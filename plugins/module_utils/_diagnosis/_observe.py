@@ -15,8 +15,8 @@ import time
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._observe import RECORDS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
 
 KERNEL = "kernel"

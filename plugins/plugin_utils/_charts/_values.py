@@ -18,7 +18,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import Chart, ChartError, resolve_path
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _documents, _files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import ManifestReadError, ReadResult

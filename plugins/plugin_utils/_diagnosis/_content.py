@@ -14,7 +14,8 @@ import urllib.parse
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _observe, _redaction
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
+from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis._answers import UnitsReport

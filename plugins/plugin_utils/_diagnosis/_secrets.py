@@ -13,7 +13,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _redaction
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _row as _charts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import (
     _addon_table,

@@ -41,6 +41,7 @@ class Inventory:
         connections: C(ansible_host) of each host.
         defaults: defaults of the variables that must be the same for the whole cluster.
         host_defaults: defaults of the other variables.
+        role_flags: the flags that the roles set in every cluster, by the variable that is merged over them.
         replacements: members of etcd that were replaced by spares.
         expulsions: expelled hosts, which API servers refuse.
         maintenance: since when each host is out for maintenance.
@@ -62,6 +63,7 @@ class Inventory:
     replacements: Sequence[_replacement.Replacement] = ()
     expulsions: Sequence[_expulsion.Expulsion] = ()
     host_defaults: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    role_flags: Mapping[str, frozenset[str]] = dataclasses.field(default_factory=dict)
     maintenance: Mapping[str, str] = dataclasses.field(default_factory=dict)
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)
     image_digests: Mapping[tuple[str, str], str] = dataclasses.field(default_factory=dict)

@@ -25,7 +25,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._hos
     Findings,
     HostSettings,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 KUBELET_CONFIG = "workers_kubelet_config"
 PROXY_CONFIG = "workers_kube_proxy_config"
@@ -102,7 +101,7 @@ def _find_addresses(text: str) -> list[str]:
 
 def _check_flag_paths(host: HostSettings, variable: str) -> Findings:
     given = host.get_flags(variable)
-    for name in sorted(given.keys() & _expressions.list_role_flags(variable)):
+    for name in sorted(given.keys() & host.inventory.role_flags.get(variable, frozenset())):
         # An API server may trust the keys of a former cluster beside its own.
         if name != "service-account-key-file":
             yield from _check_path(f"{name} in {variable}", given[name])

@@ -9,12 +9,11 @@ import os
 import re
 import shlex
 import socket
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _git
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
 
 USER_VARIABLES = ("GITLAB_USER_LOGIN", "GITHUB_ACTOR", "SUDO_USER")
 """Variables of the environment that name the person behind a shared account."""
@@ -39,13 +38,12 @@ def describe_run(variables: Mapping[str, Any]) -> dict[str, str]:
         "limit": str(options.get("subset") or ""),
         "commit": _describe_commit(inventory_directory) or awx_revision[:12],
         "command": shlex.join(str(path) for path in options.get("args") or ()),
-        "options": _format_extra_variables(options.get("extra_vars") or ()),
     }
 
 
-def _format_extra_variables(texts: Iterable[str]) -> str:
-    """Return the options of the collection that were given as NAME=VALUE, without secrets and confirmations."""
-    specs = _expressions.load_declared_variables().specs
+def format_options(specs: Mapping[str, Mapping[str, Any]]) -> str:
+    """Return the variables of these specifications that the run has got as NAME=VALUE, without secrets and confirmations."""
+    texts = _ansible.get_command_line().get("extra_vars") or ()
     words = []
     for assignment in " ".join(texts).split():
         name, _equals, value = assignment.partition("=")

@@ -15,7 +15,7 @@ from collections.abc import Iterator
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis._redaction import is_secret_name
+from ansible_collections.quorate.kubernetes.plugins.module_utils._redaction import is_secret_name
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 
 PATTERNS = ("*.yml", "*.yaml", "*.ini", "hosts", "hosts.json", "group_vars/**", "host_vars/**")

@@ -9,6 +9,7 @@ or quick action.
 
 from __future__ import annotations
 
+import collections
 from collections.abc import Iterable, Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
@@ -20,7 +21,9 @@ MAX_BYTES = 60_000
 
 SHOWN_HOSTS = 20
 SHOWN_CHANGES = 60
-SHOWN_DETAILS = 20
+SHOWN_SHARED_DETAILS = 100
+SHOWN_DETAILS = 4
+"""Of those that only some hosts of a group have."""
 SHOWN_ORDER = 30
 
 RESULTS = {
@@ -89,12 +92,15 @@ def _format_changes(group: Sequence[Mapping[str, Sequence[str]]]) -> list[str]:
     """Format the changes that a group of hosts shares. Each host maps them to its own details, which are merged."""
     lines = []
     for description in _truncate(list(group[0]), SHOWN_CHANGES):
-        details: list[str] = []
+        host_counts: collections.Counter[str] = collections.Counter()
         for changes in group:
-            details.extend(changes.get(description, ()))
-        unique_details = list(dict.fromkeys(details))
+            host_counts.update(list(dict.fromkeys(changes.get(description, ()))))
+        shared = [detail for detail, count in host_counts.items() if count == len(group)]
+        others = [detail for detail, count in host_counts.items() if count < len(group)]
         lines.append(description)
-        lines.extend(f"    {line}" for line in _truncate(unique_details, SHOWN_DETAILS))
+        lines.extend(
+            f"    {line}" for line in _truncate(shared, SHOWN_SHARED_DETAILS) + _truncate(others, SHOWN_DETAILS)
+        )
     return lines
 
 

@@ -151,6 +151,11 @@ def list_role_flags(variable: str) -> frozenset[str]:
     return frozenset(names)
 
 
+def map_role_flags() -> dict[str, frozenset[str]]:
+    """Return L(list_role_flags) for each variable with flags."""
+    return {name: list_role_flags(name) for name in load_declared_variables().specs if name.endswith("_flags")}
+
+
 def preload_roles() -> None:
     """Read the roles into the caches.
 

@@ -209,6 +209,7 @@ class InventoryReader:
             variables=values,
             connections={name: host.connection for name, host in readings.items()},
             defaults={name: value for name, value in defaults.items() if name.startswith(CLUSTER_PREFIX)},
+            role_flags=_expressions.map_role_flags(),
             host_defaults={name: value for name, value in defaults.items() if not name.startswith(CLUSTER_PREFIX)},
             unanswered=_list_unanswered(readings),
         )

@@ -24,4 +24,4 @@
       Run this playbook again without a limit, when all masters are in service.
     quiet: true
   vars:
-    __pki_uninformed: "{{ cluster_topology.masters | difference(ansible_play_hosts) }}"
+    __pki_uninformed: "{{ cluster_topology.masters | reject('in', ansible_play_hosts) | list }}"

@@ -35,7 +35,7 @@
     state: issued
     user: "{{ pki_user }}"
     groups: "{{ pki_user_groups | quorate.kubernetes.as_declared('pki_user_groups') }}"
-    until: "{{ pki_user_written.not_after }}"
+    last_day: "{{ pki_user_written.not_after }}"
   when: pki_user_written is changed  # noqa: no-handler
 
 - name: Note what to do with the file

@@ -14,6 +14,6 @@
     pki_passphrase: "{{ pki_passphrase | default('') }}"
     name: "{{ item }}"
     state: cordoned
-  loop: "{{ __restore_out | intersect(__restore_nodes.nodes | map(attribute='name')) }}"
+  loop: "{{ __restore_out | select('in', __restore_nodes.nodes | map(attribute='name') | list) | list }}"
   vars:
     __restore_out: "{{ cluster_topology.maintenance | map('extract', cluster_topology.hosts, 'name') | list }}"

@@ -37,6 +37,7 @@ def build_inventory(
         variables=checked.values,
         connections={},
         defaults=cluster_defaults,
+        role_flags=_expressions.map_role_flags(),
         host_defaults=_values.without_keys(defaults, *cluster_defaults),
         dns_port=_scale.DNS_PORT,
     )

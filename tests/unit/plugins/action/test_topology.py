@@ -601,14 +601,22 @@ def assert_converted(shown: dict[str, Any]) -> None:
 
 def test_roles_get_the_text_of_an_ini_file_converted(playbook: Playbook, tmp_path: Path) -> None:
     variables = "".join(f"{name}={value}\n" for name, value in AS_TEXT.items())
-    own = "masters_api_server_flags: {v: '{{ nothing | default(omit) }}', event-ttl: '{{ masters_ready_timeout }}m', x: '{{ cluster_name }}'}"
-    files = {"inventory/hosts": f"{INI}[masters:vars]\n{variables}", "inventory/host_vars/w1.yml": own}
+    own = (
+        "masters_api_server_flags: {v: '{{ nothing | default(omit) }}', event-ttl: '{{ masters_ready_timeout }}m',"
+        " external-hostname: '{{ cluster_name }}'}"
+    )
+    # The master overrides the flags of all hosts.
+    own_line = f"masters_api_server_flags='{AS_TEXT['masters_api_server_flags']}'"
+    hosts = INI.replace("192.0.2.11", f"192.0.2.11 {own_line}")
+    files = {"inventory/hosts": f"{hosts}[masters:vars]\n{variables}", "inventory/group_vars/all.yml": own}
     run = playbook.run(write(tmp_path, files), playbook=RENDERED)
     assert run.code == 0, run.output
     assert_converted(run.topologies["m1"])
     assert "--advertise-address=192.0.2.11 " in run.topologies["m1"]["unit"]
     other = run.topologies["w1"]["unit"]
-    assert [text in other for text in ("--event-ttl=90m", "--x=kubernetes", "--v=", "AlwaysPullImages")] == [
+    assert [
+        text in other for text in ("--event-ttl=90m", "--external-hostname=kubernetes", "--v=", "AlwaysPullImages")
+    ] == [
         True,
         True,
         False,
@@ -625,7 +633,7 @@ def test_roles_read_the_text_of_extra_variables(playbook: Playbook) -> None:
 def test_roles_get_other_spellings_converted(playbook: Playbook, tmp_path: Path) -> None:
     written = "etcd_ready_timeout=2m\netcd_data_directory=/srv/etcd/\netcd_compact=Never\nheal_every=1m\n"
     files = {
-        "inventory/hosts": f"{INI}[all:vars]\n{written}[workers:vars]\naddons_headlamp=true\n",
+        "inventory/hosts": f"{INI}[all:vars]\n{written}",
         "inventory/group_vars/all.yml": "masters_scheduler_flags: {v: 1}\npki_backup_unit: '{{ inventory_hostname }}'",
         "inventory/group_vars/masters.yml": "masters_scheduler_flags: {v: 2}",
     }
@@ -638,7 +646,12 @@ def test_roles_get_other_spellings_converted(playbook: Playbook, tmp_path: Path)
     run = playbook.run(write(tmp_path, files), *extra, playbook=showing(shown, roles=["pki"]))
     assert run.code == 0, run.output
     assert run.topologies["m1"] == {"etcd": [120, "/srv/etcd", "never"], "timer": 60, "renew": ["etcd", "kubelet"]}
-    assert set(re.findall(r"WARNING\]: ([a-z]+_\w+)", run.output)) == {"addons_headlamp", "diagnose_hosts"}
+    assert set(re.findall(r"WARNING\]: ([a-z]+_\w+)", run.output)) == {"diagnose_hosts"}
+
+
+def test_variable_for_hosts_that_do_not_read_it_is_refused(playbook: Playbook, tmp_path: Path) -> None:
+    run = playbook.run(write(tmp_path, {"inventory/hosts": f"{INI}[workers:vars]\naddons_headlamp=true\n"}))
+    assert_refused(run, "host w1: addons_headlamp has no effect there")
 
 
 def test_extra_variable_that_roles_would_misread_is_refused_with_its_form(playbook: Playbook) -> None:

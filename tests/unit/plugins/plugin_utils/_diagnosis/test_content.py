@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis._redaction import Redactor
+from ansible_collections.quorate.kubernetes.plugins.module_utils._redaction import Redactor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._diagnosis import _answers, _content, _secrets
 
 WORKERS = [f"w{number:04}" for number in range(2000)]

@@ -29,6 +29,7 @@ def inventory(variables: dict[str, Any]) -> Inventory:
         connections={},
         defaults=DEFAULTS,
         host_defaults=defaults,
+        role_flags=_expressions.map_role_flags(),
     )
 
 
