@@ -39,7 +39,7 @@ WITHOUT_OBSERVATION = {
     "adopt_survey": "kubeadm_info",
     "heal": "etcd_info",
     "history": "history_info",
-    "kubeconfig": "manifests",
+    "kubeconfig": "user_binding",
     # It stops before its own modules, which need a real snapshot.
     "restore_objects": "witness",
     "rotate_passphrases": "witness",
