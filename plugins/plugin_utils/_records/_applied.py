@@ -12,6 +12,7 @@ import re
 from collections.abc import Mapping
 from typing import TypedDict
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _setting_digests
 
@@ -49,8 +50,11 @@ class Applied(Checkout):
 
 
 def read_checkout(directory: str, *, holder: Mapping[str, str]) -> Checkout:
-    commits = _git.run(directory, "rev-list", f"--max-count={KEPT_COMMITS}", "HEAD").split()
     patterns = [f":(glob){pattern}" for pattern in _setting_digests.PATTERNS]
+    commits = []
+    # An inventory may lie in a repository without being a part of it.
+    if _git.run(directory, "ls-files", "--", *patterns):
+        commits = _git.run(directory, "rev-list", f"--max-count={KEPT_COMMITS}", "HEAD").split()
     return Checkout(
         holder=holder,
         commits=commits,
@@ -122,4 +126,4 @@ def _format_refusal(applied: Applied, *, undone: list[str]) -> str:
     if len(undone) > SHOWN_SETTINGS:
         lines.append(f"  and {len(undone) - SHOWN_SETTINGS} more")
     lines.append(f"Update the checkout, as with git pull. To apply it as it is, add -e {OPTION}=true")
-    return "\n".join(lines)
+    return "\n".join(map(strip_unprintable, lines))

@@ -145,3 +145,10 @@ def test_aliases_are_not_expanded(anna):
         lines.append(f"b{level}: &b{level} [*b{level - 1}, *b{level - 1}]")
     anna.write("\n".join(lines))
     assert len(_setting_digests.read(str(anna.path))) == 41
+
+
+def test_inventory_that_its_repository_ignores_has_no_commits(anna):
+    anna.commit("/inventory\n", ".gitignore")
+    ignored = Clone(anna.path / "inventory", "anna")
+    ignored.write(BEFORE)
+    assert ignored.read()["commits"] == []
