@@ -104,7 +104,7 @@ def test_colleague_learns_how_to_finish_an_interrupted_run(anna, ben, api, guard
 
     wait_until("the command", lambda: [line for line in read_commands() if line.endswith(option)], within=180)
     history = assert_ok(run_playbook("history", inventory=ben)).flat_output
-    assert "failed or was interrupted" in history.partition(f"maintenance -e {option}")[2]
+    assert "failed or was interrupted" in history.partition(f"with -e {option}")[2]
 
     guarded_pod()
     assert_ok(run_playbook("maintenance", "-e", option, inventory=ben))

@@ -187,8 +187,9 @@ def _format_record(record: Mapping[str, Any]) -> Iterator[str]:
     text = {name: to_one_line(record[name]) for name in _TEXT_FIELDS}
     limit = f" --limit {text['limit']}" if text["limit"] else ""
     commit = f", commit {text['commit']}" if text["commit"] else ""
-    options = f" {to_one_line(str(record[_OPTIONS]))}" if _OPTIONS in record else ""
-    yield f"{text['since']} {text['playbook']}{limit}{options}, by {text['user']} on {text['machine']}{commit}"
+    yield f"{text['since']} {text['playbook']}{limit}, by {text['user']} on {text['machine']}{commit}"
+    if _OPTIONS in record:
+        yield f"  with {to_one_line(str(record[_OPTIONS]))}"
     yield from _format_changes(record["changes"])
     for restart in record["restarts"]:
         component = to_one_line(restart["component"])

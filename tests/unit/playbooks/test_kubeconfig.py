@@ -29,7 +29,7 @@ def test_any_reachable_master_gives_the_user_rights(cluster):
     assert calls == [("m2", "https://127.0.0.1:7443")]
     assert "anna.kubeconfig is valid until 20" in run.output
     history = cluster.playbook("history").output
-    assert ("kubeconfig -e pki_user=anna" in history, "anna has a kubeconfig until 20" in history) == (True, True)
+    assert ("with -e pki_user=anna" in history, "anna has a kubeconfig until 20" in history) == (True, True)
 
 
 def test_file_is_written_while_no_master_answers(cluster):
