@@ -63,11 +63,20 @@ def test_runs_on_different_workers_go_side_by_side(cluster):
         assert "Another run is at work" in cluster.playbook("site", "--limit=w0001").output
 
 
-@pytest.mark.long
-def test_minority_restarts_nothing_unless_it_is_told_to_and_history_lists_it(cluster):
-    cluster.variables["masters_api_server_flags"] = {"event-ttl": "2h"}
+@pytest.fixture
+def minority(cluster):
+    """Only m1 grants the lock."""
     for name in ("m2", "m3"):
         cluster.change(name, fails=["sh"])
+    yield
+    for name in ("m2", "m3"):
+        cluster.change(name, fails=[])
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("minority")
+def test_minority_restarts_nothing_unless_it_is_told_to_and_history_lists_it(cluster):
+    cluster.variables["masters_api_server_flags"] = {"event-ttl": "2h"}
     run = cluster.playbook("site")
     assert "holds the run lock on only 1 of 3" in run.output
     assert "components" not in {module for _name, module, _arguments in run.calls}
