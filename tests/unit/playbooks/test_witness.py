@@ -22,7 +22,7 @@ LOCAL = {"bundle", "check_bundle", "pin"}
 SURVEY = {"adopt_survey"}
 PLAYBOOKS = sorted({path.stem for path in ROOT.glob("playbooks/*.yml")} - STARTERS - LOCAL - SURVEY)
 REPORTS = ("diagnose", "history", "status")
-OPTIONS = {"remove": ["--extra-vars=remove_hosts=w0002"]}
+OPTIONS = {"remove": ["--extra-vars=remove_hosts=w0002"], "maintenance": ["--extra-vars=maintenance_take_out=w0001"]}
 LACKS = "The inventory lacks masters and etcd members that are running: m2 (198.18.0.11), m3 (198.18.0.12)"
 
 
