@@ -10,7 +10,7 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from lab import engine, paths, platform, versions
+from lab import engine, paths, platform
 
 from .environments import ansible_environment
 from .lab_command import ROOT
@@ -20,17 +20,19 @@ from .playbook import Run
 ANSIBLE = "2.19"
 # What the user writes. All other files of an inventory come from runs.
 SOURCES = ("hosts.yml", "group_vars")
-# Only tests use them, and the cluster of the scenario does not.
-NOT_INSTALLED = (
-    "agnhost",
-    "cert_manager",
-    "cloud_controller",
-    "kwok",
-    "metrics_server",
+# The packages of the cluster of the scenario. The labs of the releases know many more, which take long to build.
+INSTALLED = (
+    "cni_plugins",
+    "containerd",
+    "coredns",
+    "etcd",
+    "flannel",
+    "flannel_cni",
+    "kube_network_policies",
+    "kubernetes",
     "node_exporter",
-    "otelcol_contrib",
-    "velero",
-    *versions.ADDONS,
+    "pause",
+    "runc",
 )
 
 
@@ -72,8 +74,7 @@ class Release:
         missing = [
             name
             for name, version in defaults.items()
-            if name not in NOT_INSTALLED
-            and not (paths.cache().artifacts / name / version / platform.architecture()).is_dir()
+            if name in INSTALLED and not (paths.cache().artifacts / name / version / platform.architecture()).is_dir()
         ]
         if not missing:
             return
