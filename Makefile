@@ -269,6 +269,10 @@ bench: venv ## compare the run time of a playbook with ansible -m ping, for the 
 bench-scale: venv ## measure the control node with 50, 200 and 2,000 simulated workers: ARGS="--workers 50 --runs unchanged status"
 	@PYTHONPATH=collections python -m tests.bench.scale $(ARGS)
 
+.PHONY: bench-growth
+bench-growth: venv ## time playbooks with ten times the objects, bytes, history and backups, on the cluster of make cluster; it needs root
+	@python -m tests.bench.growth --inventory "$(INVENTORY)" $(ARGS)
+
 .PHONY: bench-kubeadm
 bench-kubeadm: binaries upgrade-binaries ## build and upgrade the same hosts with kubeadm and with the collection: ARGS="--pairs 3"; it replaces hosts of the lab
 	@PYTHONPATH=collections python -m tests.bench.kubeadm $(ARGS)

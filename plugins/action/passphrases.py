@@ -209,7 +209,10 @@ def _record_change(directory: str) -> None:
 def _read_stored_archives(storage: _client.BackupStorage) -> list[_Archive]:
     names = [name for name in storage.list_files() if _state.ARCHIVE_NAME.fullmatch(name)]
     contents = storage.read_directory(_state.ARCHIVE_DIRECTORY) if names else {}
-    return [_Archive(f"{name} in {storage.path}", contents[name], partial(storage.write, name)) for name in names]
+    return [
+        _Archive(f"{name} in {storage.path}", contents.get(name) or storage.read(name), partial(storage.write, name))
+        for name in names
+    ]
 
 
 def _read_local_archives(archive_directory: str, task_vars: dict[str, Any]) -> list[_Archive]:

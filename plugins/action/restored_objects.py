@@ -5,25 +5,49 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
+import secrets
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, RestoreError, describe
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _mask
+from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
+    Manifest,
+    RestoreError,
+    describe,
+    get_key,
+    get_type,
+)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import MAX_SHOWN_PROBLEMS, strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.modules.restored_objects import ARGUMENT_SPEC
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _arguments, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _directory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _batches, _directory, _plan, _steps
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
 
 MODULE = "quorate.kubernetes.restored_objects"
+MAX_PLANS = 10
+"""If somebody else changes an object during the restore, the rest is planned again."""
+MAX_REFERENCES = 5000
+"""Of one execution of the module."""
+
+
+@dataclasses.dataclass
+class Progress:
+    """The steps that a confirmed run has taken, and its notes."""
+
+    steps: list[str] = dataclasses.field(default_factory=list)
+    notes: list[str] = dataclasses.field(default_factory=list)
+
+
+class ConflictError(RestoreError):
+    """An object is not as the plan has found it."""
 
 
 class ActionModule(_api.ApiAction):
-    """Read the manifests once, so that the checksum covers exactly what is sent."""
+    """Plan on the control node, and send the steps in batches. The checksum covers exactly what is sent."""
 
     ERRORS = (RestoreError, _authority.AuthorityError, _local.LocalError, OSError)
 
@@ -31,22 +55,20 @@ class ActionModule(_api.ApiAction):
         options = _arguments.validate(self, ARGUMENT_SPEC)
         directory = Path(options["directory"])
         manifests = _directory.read_manifests(directory, namespace=options["namespace"], loader=self._loader)
-        arguments = {
-            **self.get_host_arguments(),
-            "identity": self.identity(task_vars),
-            "documents": json.dumps(manifests),
-        }
+        _steps.update_owner_versions(manifests)
 
-        preview = self._preview(arguments, task_vars)
+        plan, waiting = self._make_plan(manifests, task_vars)
+        if plan.problems:
+            raise RestoreError(self._format_problems(plan.problems, directory))
         # Whoever has confirmed a restore with data must not get an empty volume.
-        checksum = _directory.compute_checksum([manifests, _read_lines(preview, "lost_volumes")])
-        steps = _read_lines(preview, "plan")
-        notes = _read_snapshot_notes(directory, manifests, steps) + _read_lines(preview, "notes")
+        checksum = _directory.compute_checksum([manifests, plan.lost_volumes])
+        steps = plan.list_steps()
+        notes = _read_snapshot_notes(directory, manifests, steps) + plan.notes
         if self._task.check_mode:
             self._display.display("\n".join(["A confirmed run would take these steps:", *_indent(steps or ["none"])]))
             return self._report(steps, notes)
         if options["confirmed"] != checksum:
-            steps += [f"wait, because {cause}" for cause in _read_lines(preview, "waiting")]
+            steps += [f"wait, because {cause}" for cause in waiting]
             if steps:
                 raise RestoreError(_format_question(steps, notes, options=options, checksum=checksum))
             self._display.display(
@@ -54,47 +76,125 @@ class ActionModule(_api.ApiAction):
             )
             return self._report([], notes)
 
-        answer = self.poll(arguments, task_vars=task_vars, timeout=options["wait_timeout"], merge=_merge_answers)
-        result = self._report(_read_lines(answer, "plan"), notes + _read_lines(answer, "notes"))
-        if answer.get("failed"):
+        progress = Progress(notes=notes)
+        try:
+            self._restore(plan, manifests, progress=progress, timeout=options["wait_timeout"], task_vars=task_vars)
+        except RestoreError as error:
             message = (
-                f"The restore is incomplete. {strip_unprintable(str(answer.get('msg')))}\n"
+                f"The restore is incomplete. {strip_unprintable(str(error))}\n"
                 f"Remove the cause, or edit or delete the manifest in {directory}. Then run again to continue."
             )
-            return {**result, "failed": True, "msg": message}
+            return {**self._report(progress.steps, progress.notes), "failed": True, "msg": message}
         _directory.remove(directory)
-        return result
+        return self._report(progress.steps, progress.notes)
 
-    def _preview(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        answer = self._execute_module(MODULE, module_args={**arguments, "preview": True}, task_vars=task_vars)
-        problems = (
-            [strip_unprintable(str(answer.get("msg")))] if answer.get("failed") else _read_lines(answer, "problems")
+    def _restore(
+        self,
+        plan: _plan.Plan,
+        manifests: Sequence[Manifest],
+        *,
+        progress: Progress,
+        timeout: int,
+        task_vars: dict[str, Any],
+    ) -> None:
+        confirmed_losses = set(plan.lost_volumes)
+        for attempt in range(1, MAX_PLANS + 1):
+            lines = ((step, json.dumps(step.request)) for step in _steps.build_steps(plan, manifests))
+            try:
+                for batch in _batches.split(lines, measure=lambda entry: len(entry[1])):
+                    self._take(batch, progress=progress, timeout=timeout, task_vars=task_vars)
+                return
+            except ConflictError:
+                if attempt == MAX_PLANS:
+                    raise
+            plan, _waiting = self._make_plan(manifests, task_vars)
+            if plan.problems:
+                raise RestoreError(" ".join(plan.problems))
+            if not confirmed_losses.issuperset(plan.lost_volumes):
+                raise RestoreError("A volume was lost after you confirmed the restore.")
+            progress.notes += plan.notes
+
+    def _take(
+        self, batch: Sequence[tuple[_steps.Step, str]], *, progress: Progress, timeout: int, task_vars: dict[str, Any]
+    ) -> None:
+        """Have the master take a batch of steps, each of which comes with its JSON."""
+        arguments = {**self._build_arguments(task_vars), "steps": "\n".join(line for _step, line in batch)}
+        answer = self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=_merge_answers, carries=["first"])
+        done = answer.get("done")
+        taken = batch[: done if isinstance(done, int) else 0]
+        progress.steps += [step.text for step, _line in taken if step.text]
+        progress.notes += _read_notes(answer)
+        if answer.get("failed") or len(taken) < len(batch):
+            error_type = ConflictError if answer.get("conflict") else RestoreError
+            raise error_type(str(answer.get("msg", "The master has not taken all steps.")))
+
+    def _make_plan(self, manifests: Sequence[Manifest], task_vars: dict[str, Any]) -> tuple[_plan.Plan, list[str]]:
+        """Return the plan, and what a run would wait for even without a step."""
+        try:
+            state = self._observe(manifests, task_vars)
+            return _plan.Planner(manifests, state).plan(), list(_steps.list_unbound_claims(manifests, state))
+        except RestoreError as error:
+            return _plan.Plan(problems=[str(error)]), []
+        except (AttributeError, KeyError, TypeError, ValueError):
+            return _plan.Plan(problems=["A manifest or the answer of the master has an invalid structure."]), []
+
+    def _observe(self, manifests: Sequence[Manifest], task_vars: dict[str, Any]) -> _plan.ClusterState:
+        references = _steps.list_references(manifests)
+        lists = ["services"] if any(get_type(manifest) == "Service" for manifest in manifests) else []
+        lists += ["releases"] if any(map(_plan.get_release, manifests)) else []
+        first = self._read(references, lists=lists, task_vars=task_vars)
+        answers = list(first["objects"])
+        while len(answers) < len(references):
+            answers += self._read(references[len(answers) :], lists=[], task_vars=task_vars)["objects"]
+        by_key = dict(zip(map(get_key, references), answers, strict=True))
+        return _plan.ClusterState(
+            {key: answer["object"] for key, answer in by_key.items() if answer["object"]},
+            unserved={key for key, answer in by_key.items() if not answer["served"]},
+            services=first["services"],
+            releases=first["releases"],
         )
-        if not problems:
-            return answer
+
+    def _read(self, references: Sequence[Manifest], *, lists: Sequence[str], task_vars: dict[str, Any]) -> Any:
+        """Have the master read the first of some objects. It decides how many fit into its answer."""
+        mask = secrets.token_hex(32)
+        lines = "\n".join(map(json.dumps, references[:MAX_REFERENCES]))
+        arguments = {**self._build_arguments(task_vars), "lists": lists, "mask": mask, "references": lines}
+        result = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
+        if result.get("failed"):
+            raise RestoreError(str(result.get("msg")))
+        answer = _mask.remove_mask(result["masked"], mask)
+        if not answer["objects"]:
+            raise RestoreError("The master has read no object.")
+        return answer
+
+    def _build_arguments(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        return {**self.get_host_arguments(), "identity": self.identity(task_vars)}
+
+    def _format_problems(self, problems: Sequence[str], directory: Path) -> str:
         lines = ["Nothing was changed, because the objects cannot be restored now:"]
         lines += _indent(problems[:MAX_SHOWN_PROBLEMS])
         if len(problems) > MAX_SHOWN_PROBLEMS:
             lines.append(f"  and {len(problems) - MAX_SHOWN_PROBLEMS} more")
         if not self._task.check_mode:
-            lines.append(_describe_directory(arguments["directory"]))
-        raise RestoreError("\n".join(lines))
+            lines.append(_describe_directory(directory))
+        return "\n".join(lines)
 
     def _report(self, steps: Sequence[str], notes: Sequence[str]) -> dict[str, Any]:
         """Write the steps to the journal, print the notes, and return the result of the task."""
+        steps = list(map(strip_unprintable, steps))
         for step in steps:
             verb, _space, name = step.partition(" ")
             self.notes.add(kind="object", name=name, action=verb, host=_journal.CLUSTER)
-        notes = list(dict.fromkeys(notes))
+        notes = list(dict.fromkeys(map(strip_unprintable, notes)))
         if notes:
             self._display.display("\n".join(_format_notes(notes)))
         return {"changed": bool(steps), "plan": steps, "notes": notes, "diff": _diff.format_plan(steps)}
 
 
-def _read_lines(answer: Mapping[str, Any], name: str) -> list[str]:
-    """Return a list of texts from a host, which may have sent anything."""
-    lines = answer.get(name)
-    return [strip_unprintable(str(line)) for line in lines] if isinstance(lines, list) else []
+def _read_notes(answer: Mapping[str, Any]) -> list[str]:
+    """Return the notes of a host, which may have sent anything."""
+    notes = answer.get("notes")
+    return list(map(str, notes)) if isinstance(notes, list) else []
 
 
 def _read_snapshot_notes(directory: Path, manifests: Sequence[Manifest], steps: Sequence[str]) -> list[str]:
@@ -105,11 +205,11 @@ def _read_snapshot_notes(directory: Path, manifests: Sequence[Manifest], steps: 
 
 
 def _merge_answers(earlier: _api.Result, latest: _api.Result) -> _api.Result:
-    return {**latest, **{name: _read_lines(earlier, name) + _read_lines(latest, name) for name in ("plan", "notes")}}
+    return {**latest, "notes": _read_notes(earlier) + _read_notes(latest)}
 
 
 def _indent(lines: Sequence[str]) -> list[str]:
-    return [f"  {line}" for line in lines]
+    return [f"  {strip_unprintable(line)}" for line in lines]
 
 
 def _format_notes(notes: Sequence[str]) -> list[str]:

@@ -32,7 +32,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import 
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _artifact_settings, _binaries
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _unit_arguments
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _directory, _selection, _values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import (
+    _batches,
+    _directory,
+    _selection,
+    _values,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _uploads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
@@ -52,6 +57,8 @@ MODULE = "quorate.kubernetes.stored_objects_info"
 READING_FLAGS = ("emulated-version", "feature-gates", "runtime-config")
 """The flags of the user that decide which values an API server can read."""
 MAX_SHOWN = 10
+JSON_GROWTH = 2
+"""An object in JSON is about twice as large as in Protocol Buffers."""
 
 
 class ActionModule(_host_action.HostAction):
@@ -136,10 +143,19 @@ class ActionModule(_host_action.HostAction):
         flags = _go_flags.normalize(arguments["api_server_flags"])
         encrypted = {path: content for path, content in contents.items() if _encryption.parse_prefix(content)}
         plain = {path: content for path, content in contents.items() if path not in encrypted}
-        decode = functools.partial(self._decode_on_master, timeout=arguments["timeout"], task_vars=task_vars)
+        decode = functools.partial(self._decode_in_batches, timeout=arguments["timeout"], task_vars=task_vars)
         objects = decode(plain, _format_flags(flags, READING_FLAGS)) if plain else {}
         if encrypted and flags.get(_value_checks.ENCRYPTION_FLAG):
             objects.update(decode(encrypted, _format_flags(flags, [*READING_FLAGS, _value_checks.ENCRYPTION_FLAG])))
+        return objects
+
+    def _decode_in_batches(
+        self, contents: Mapping[str, bytes], flags: list[str], *, timeout: int, task_vars: dict[str, Any]
+    ) -> dict[str, Any]:
+        objects: dict[str, Any] = {}
+        for paths in _batches.split(contents, measure=lambda path: JSON_GROWTH * len(contents[path])):
+            batch = {path: contents[path] for path in paths}
+            objects.update(self._decode_on_master(batch, flags, timeout=timeout, task_vars=task_vars))
         return objects
 
     def _decode_on_master(

@@ -52,7 +52,7 @@ def read_bundles(client: _client.Client) -> dict[str, tuple[str, str]]:
     """Return the CA bundle of each namespace, and when it was written."""
     bundles = {}
     query = _client.select_by_field("metadata.name", CONFIG_MAP)
-    for config_map in client.list_objects(_client.CONFIG_MAPS.path(), query=query):
+    for config_map in _client.iterate_objects(client, _client.CONFIG_MAPS.path(), query=query):
         metadata = config_map["metadata"]
         update_times = [entry["time"] for entry in metadata.get("managedFields") or [] if entry.get("time")]
         written_at = max(update_times) if update_times else metadata["creationTimestamp"]
@@ -126,7 +126,7 @@ def main() -> None:
                 msg=f"The ConfigMap {CONFIG_MAP} does not have the current CA bundle in {names}. The controller manager writes it: look at its journal."
             )
         written = {name: time for name, (_bundle, time) in read_bundles(client).items()}
-        workloads = find_outdated_workloads(client.list_objects(_client.PODS.path()), written)
+        workloads = find_outdated_workloads(_client.iterate_objects(client, _client.PODS.path()), written)
     module.exit_json(changed=False, workloads=workloads)
 
 

@@ -85,16 +85,14 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "wait_timeout": {"type": "int", "default": 60},
 }
 
-PAGE_SIZE = 500
 POLL_SECONDS = 1.0
 
 
 def list_objects(client: _client.Client, resource: _client.Resource, *, labels: str = "") -> Iterator[dict[str, Any]]:
     """Yield the objects of all namespaces, without their largest part."""
-    for page in _client.list_pages(client, resource.path(), size=PAGE_SIZE, query={"labelSelector": labels}):
-        for item in page.get("items") or []:
-            item["metadata"].pop("managedFields", None)
-            yield item
+    for item in _client.iterate_objects(client, resource.path(), query={"labelSelector": labels}):
+        item["metadata"].pop("managedFields", None)
+        yield item
 
 
 def read_workloads(client: _client.Client) -> dict[Workload, KubernetesObject]:

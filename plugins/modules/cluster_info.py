@@ -168,7 +168,7 @@ executions:
 """
 
 import dataclasses
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Optional
 
@@ -257,17 +257,19 @@ class ClusterReader:
     def _read_risks(self, server: _kubernetes_client.Client) -> dict[str, Any]:
         """Read what could break or block an upgrade."""
         deprecated = self._read_deprecated_apis()
-        configurations = []
+        configurations: list[dict[str, Any]] = []
         for resource in WEBHOOKS:
-            configurations.extend(self._list_objects(server, resource.path()))
-        budgets = self._list_objects(server, _kubernetes_client.BUDGETS.path())
-        pods = []
+            configurations.extend(self._iterate_objects(server, resource.path()))
+        budgets = list(self._iterate_objects(server, _kubernetes_client.BUDGETS.path()))
+        blocked_pods = []
         for namespace in _cluster_state.find_exhausted_namespaces(budgets):
-            pods.extend(self._list_objects(server, _kubernetes_client.PODS.path(namespace=namespace)))
+            pods = self._iterate_objects(server, _kubernetes_client.PODS.path(namespace=namespace))
+            own_budgets = [budget for budget in budgets if budget["metadata"]["namespace"] == namespace]
+            blocked_pods += _cluster_state.find_blocked_pods(pods, own_budgets)
         return {
             "deprecated": deprecated,
             "webhooks": _cluster_state.find_fail_closed_webhooks(configurations),
-            "blocked_pods": _cluster_state.find_blocked_pods(pods, budgets),
+            "blocked_pods": blocked_pods,
         }
 
     def _read_deprecated_apis(self) -> list[dict[str, str]]:
@@ -286,7 +288,7 @@ class ClusterReader:
     def _read_addons(self, server: _kubernetes_client.Client) -> dict[str, Any]:
         workloads: list[dict[str, Any]] = []
         for kind, resource in WORKLOADS.items():
-            items = self._list_objects(server, resource.path(namespace=ADDONS_NAMESPACE))
+            items = list(self._iterate_objects(server, resource.path(namespace=ADDONS_NAMESPACE)))
             # The items of a list have no kind.
             workloads.extend({**item, "kind": kind} for item in items)
         try:
@@ -301,7 +303,7 @@ class ClusterReader:
         return {"addon_records": records, "addons": addons}
 
     def _read_nodes(self, server: _kubernetes_client.Client) -> dict[str, Any]:
-        self.nodes = self._list_objects(server, _kubernetes_client.NODES.path())
+        self.nodes = list(self._iterate_objects(server, _kubernetes_client.NODES.path()))
         return _cluster_state.describe_nodes(self.nodes)
 
     def _read_leaders(self, server: _kubernetes_client.Client) -> dict[str, Any]:
@@ -318,23 +320,24 @@ class ClusterReader:
         if state.ready:
             return ""
         path = _kubernetes_client.PODS.path(namespace=ADDONS_NAMESPACE)
-        pods = self._list_objects(server, path, query={"labelSelector": _readiness.build_pod_selector(workload)})
+        pods = list(
+            self._iterate_objects(server, path, query={"labelSelector": _readiness.build_pod_selector(workload)})
+        )
         if _readiness.lacks_only_pods_on(self._in_maintenance, workload, pods):
             return ""
         return "; ".join([state.reason, *_pod_events.describe_pod_problems(server, pods)])
 
-    def _list_objects(
+    def _iterate_objects(
         self,
         server: _kubernetes_client.Client,
         path: _kubernetes_client.ApiPath,
         *,
         query: Optional[Mapping[str, str]] = None,
-    ) -> list[dict[str, Any]]:
+    ) -> Iterator[dict[str, Any]]:
         try:
-            return server.list_objects(path, query=query)
+            yield from _kubernetes_client.iterate_objects(server, path, query=query)
         except _kubernetes_client.KubernetesError as error:
             self.unread.append(f"{path}: {error}")
-            return []
 
 
 def _read_server(client: _kubernetes_client.Client) -> dict[str, str]:

@@ -50,7 +50,6 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 
-PAGE_SIZE = 500
 STORED_AS = {
     "endpoints": "services/endpoints",
     "ingresses": "ingress",
@@ -88,12 +87,6 @@ def find_resources(
                 yield entry["name"], prefix / entry["name"], entry["kind"]
 
 
-def list_objects(client: _client.Client, path: _client.ApiPath) -> Iterator[dict[str, Any]]:
-    """Yield all objects of a collection, read in pages."""
-    for page in _client.list_pages(client, path, size=PAGE_SIZE):
-        yield from page.get("items") or []
-
-
 def rewrite_object(client: _client.Client, collection: str, kind: str, entry: dict[str, Any]) -> None:
     """Replace an object by itself, so that the API server stores it with the current key."""
     prefix, _slash, plural = collection.rpartition("/")
@@ -122,7 +115,7 @@ def main() -> None:
         for name, path, kind in find_resources(
             client, patterns=module.params["resources"], paths=module.params["paths"]
         ):
-            for entry in list_objects(client, path):
+            for entry in _client.iterate_objects(client, path, size=_client.SMALL_PAGE_SIZE):
                 if not module.check_mode:
                     rewrite_object(client, path, kind, entry)
                 counts[name] = counts.get(name, 0) + 1

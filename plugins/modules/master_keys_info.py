@@ -56,11 +56,14 @@ def read_corefiles(port: int) -> dict[str, str] | None:
     """Return the Corefile of each ConfigMap of CoreDNS, or None if the API does not answer."""
     try:
         client = _observe.connect_as_controller(f"https://127.0.0.1:{port}")
-        config_maps = client.list_objects(_client.CONFIG_MAPS.path(namespace="kube-system"))
+        path = _client.CONFIG_MAPS.path(namespace="kube-system")
+        return {
+            config_map["metadata"]["name"]: config_map["data"]["Corefile"]
+            for config_map in _client.iterate_objects(client, path, size=_client.SMALL_PAGE_SIZE)
+            if "Corefile" in (config_map.get("data") or {})
+        }
     except (_host.HostError, _client.KubernetesError):
         return None
-    data = {config_map["metadata"]["name"]: config_map.get("data") or {} for config_map in config_maps}
-    return {name: files["Corefile"] for name, files in data.items() if "Corefile" in files}
 
 
 def main() -> None:

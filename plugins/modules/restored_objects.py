@@ -31,17 +31,29 @@ options:
     description: Directory of the manifests on the control node.
     type: path
     required: true
-  documents:
-    description: The manifests as JSON. The action plugin sets it.
+  first:
+    description: The index of the step to begin with, after a wait. The action plugin sets it.
+    type: int
+    default: 0
+  lists:
+    description: The collections that the host reads beside the references. The action plugin sets it.
+    type: list
+    elements: str
+    choices: [releases, services]
+    default: []
+  mask:
+    description: A random text that hides the objects in the result from the logs of Ansible. The action plugin sets it.
     type: str
   namespace:
     description: The namespace of the objects. Empty if all are cluster-scoped.
     type: str
     default: ''
-  preview:
-    description: Whether the host only plans. The action plugin sets it.
-    type: bool
-    default: false
+  references:
+    description: The objects that the host reads, each as a line of JSON. The action plugin sets it.
+    type: str
+  steps:
+    description: The steps that the host takes, each as a line of JSON. The action plugin sets it.
+    type: str
   wait_timeout:
     description: Seconds to wait for admission webhooks that do not answer yet, and for the volumes to be bound.
     type: int
@@ -53,90 +65,83 @@ EXAMPLES = r"""
 """
 
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _mask, _module
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _object_text
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import _apply, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, RestoreError, describe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import _apply, _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
+    RestoreError,
+    describe,
+    get_volume_name,
+)
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
     "confirmed": {"type": "str", "default": ""},
     "directory": {"type": "path", "required": True},
-    "documents": {"type": "str", "no_log": True},
+    "first": {"type": "int", "default": 0},
+    "lists": {"type": "list", "elements": "str", "choices": ["releases", "services"], "default": []},
+    "mask": {"type": "str", "no_log": True},
     "namespace": {"type": "str", "default": ""},
-    "preview": {"type": "bool", "default": False},
+    "references": {"type": "str"},
+    "steps": {"type": "str", "no_log": True},
     "wait_timeout": {"type": "int", "default": 300},
 }
 
 POLL_SECONDS = 1.0
 
 
-class RestoredObjects:
-    """Plans and applies until nothing is left to wait for."""
+class Batch:
+    """Takes steps in their order, and stops at the first error: a workload must not start without its Secret or PVC."""
 
-    def __init__(self, client: _client.Client, manifests: Sequence[Manifest], *, namespace: str) -> None:
-        self._client = client
-        self._manifests = manifests
-        self._restorer = _apply.Restorer(client, manifests, namespace=namespace)
-        self._notes: list[str] = []
+    def __init__(self, restorer: _apply.Restorer, steps: Sequence[str], *, first: int) -> None:
+        self._restorer = restorer
+        self._steps = steps
+        self._done = first
+        self._has_changed = False
 
-    def preview(self) -> dict[str, Any]:
-        plan = self._make_plan()
-        return {
-            "changed": False,
-            "plan": plan.list_steps(),
-            "lost_volumes": plan.lost_volumes,
-            "notes": plan.notes,
-            "problems": plan.problems,
-            "waiting": [] if plan.problems else self._restorer.list_unbound_claims(),
-        }
-
-    def restore(self, *, seconds: float, is_last_wait: bool) -> dict[str, Any]:
+    def take(self, *, seconds: float, is_last_wait: bool) -> dict[str, Any]:
         try:
             waiting = _polling.wait_for_pending(self._try_steps, timeout=seconds, poll=POLL_SECONDS)
             if waiting and is_last_wait:
                 raise RestoreError(f"The time is over (restore_objects_timeout): {'; '.join(waiting)}")
-            outcome: dict[str, Any] = {"waiting": waiting}
-        except (_client.KubernetesError, RestoreError) as error:
+            outcome: dict[str, Any] = {"waiting": waiting, "first": self._done}
+        except _client.KubernetesError as error:
+            outcome = {"failed": True, "msg": str(error), "conflict": error.status == _apply.CONFLICT}
+        except RestoreError as error:
             outcome = {"failed": True, "msg": str(error)}
-        done = self._restorer.done
-        return {**outcome, "changed": bool(done), "plan": done, "notes": self._notes + self._redact_warnings()}
-
-    def _make_plan(self) -> _plan.Plan:
-        return _plan.Planner(self._manifests, self._restorer.observe()).plan()
-
-    def _make_valid_plan(self) -> _plan.Plan:
-        plan = self._make_plan()
-        if plan.problems:
-            raise RestoreError(" ".join(plan.problems))
-        return plan
+        return {**outcome, "changed": self._has_changed, "done": self._done, "notes": self._restorer.warnings}
 
     def _try_steps(self) -> list[str]:
         """Take the remaining steps, and return what there is to wait for."""
         try:
-            plan = self._make_valid_plan()
-            if plan.list_steps():
-                self._notes += [note for note in plan.notes if note not in self._notes]
-            self._restorer.apply(plan)
-            missing = [describe(manifest) for manifest in self._make_valid_plan().create]
-            if missing:
-                raise RestoreError(f"Something has deleted these objects again: {', '.join(missing)}.")
-            return self._restorer.list_unbound_claims()
+            for line in self._steps[self._done :]:
+                step = json.loads(line)
+                manifest = step["manifest"]
+                if step["verb"] != "await":
+                    self._restorer.take(step)
+                elif self._restorer.is_unbound(manifest):
+                    return [f"{describe(manifest)} is not bound to {get_volume_name(manifest)}"]
+                self._has_changed |= step["verb"] not in ("await", "verify")
+                self._done += 1
         except _client.KubernetesError as error:
-            # The pods of a webhook may be among the restored objects. After a conflict, the next plan differs.
-            if error.is_transient or error.status == _apply.CONFLICT:
+            # The pods of a webhook may be among the restored objects.
+            if error.is_transient:
                 return [str(error)]
             raise
+        return []
 
-    def _redact_warnings(self) -> list[str]:
-        warnings = self._client.warnings
-        for manifest in self._manifests:
-            warnings = [_object_text.redact_secret_values(warning, manifest) for warning in warnings]
-        return warnings
+
+def read_cluster(client: _client.Client, params: Mapping[str, Any]) -> dict[str, Any]:
+    references = map(json.loads, (params["references"] or "").splitlines())
+    return {
+        "objects": _observe.read_objects(client, references, namespace=params["namespace"]),
+        "releases": _observe.list_releases(client, params["namespace"]) if "releases" in params["lists"] else [],
+        "services": _observe.list_services(client) if "services" in params["lists"] else [],
+    }
 
 
 def main() -> None:
@@ -144,12 +149,13 @@ def main() -> None:
     params = module.params
     with module.failing_on(_client.KubernetesError):
         client = _client.build_module_client(params)
-        objects = RestoredObjects(client, json.loads(params["documents"]), namespace=params["namespace"])
-        if params["preview"] or module.check_mode:
-            result = objects.preview()
+        if params["steps"] is None or module.check_mode:
+            result = {"changed": False, "masked": _mask.apply_mask(read_cluster(client, params), params["mask"] or "")}
         else:
+            restorer = _apply.Restorer(client, namespace=params["namespace"])
             seconds, is_last_wait = _client.read_wait_part(params)
-            result = objects.restore(seconds=seconds, is_last_wait=is_last_wait)
+            batch = Batch(restorer, params["steps"].splitlines(), first=params["first"])
+            result = batch.take(seconds=seconds, is_last_wait=is_last_wait)
     module.exit_json(**result)
 
 

@@ -92,11 +92,12 @@ def main() -> None:
     module = _module.HostModule(argument_spec=spec, supports_check_mode=True)
     with module.failing_on(_client.KubernetesError):
         client = _client.build_module_client(module.params)
-        seconds = compute_max_lifetime(module.params["api_server_flags"], client.list_objects(_client.PODS.path()))
-        secrets = client.list_objects(
-            _client.SECRETS.path(), query=_client.select_by_field("type", _tokens.SECRET_TYPE)
-        )
-    module.exit_json(changed=False, seconds=seconds, secrets=find_outdated_secrets(secrets, module.params["key_id"]))
+        pods = _client.iterate_objects(client, _client.PODS.path())
+        seconds = compute_max_lifetime(module.params["api_server_flags"], pods)
+        query = _client.select_by_field("type", _tokens.SECRET_TYPE)
+        secrets = _client.iterate_objects(client, _client.SECRETS.path(), query=query)
+        outdated = find_outdated_secrets(secrets, module.params["key_id"])
+    module.exit_json(changed=False, seconds=seconds, secrets=outdated)
 
 
 if __name__ == "__main__":

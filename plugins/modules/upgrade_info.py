@@ -68,15 +68,14 @@ Entry = dict[str, Any]
 
 
 def list_objects(
-    client: _client.Client, resource: _client.Resource, *, size: int = 500, labels: str = ""
+    client: _client.Client, resource: _client.Resource, *, size: int = _client.PAGE_SIZE, labels: str = ""
 ) -> Iterator[Entry]:
     """Yield the objects of all namespaces, within limits of memory and time."""
     deadline = time.monotonic() + LIST_SECONDS
-    for page in _client.list_pages(client, resource.path(), size=size, query={"labelSelector": labels}):
-        for item in page.get("items") or []:
-            if time.monotonic() > deadline:
-                raise _client.KubernetesError(f"only a part of the {resource.plural} was read in {LIST_SECONDS} s")
-            yield item
+    for item in _client.iterate_objects(client, resource.path(), size=size, query={"labelSelector": labels}):
+        if time.monotonic() > deadline:
+            raise _client.KubernetesError(f"only a part of the {resource.plural} was read in {LIST_SECONDS} s")
+        yield item
 
 
 def read_unstable_apis(client: _client.Client) -> Iterator[Entry]:
@@ -154,7 +153,9 @@ class RiskReader:
     def _read_releases(self, client: _client.Client) -> Iterator[Entry]:
         for resource in (_client.SECRETS, _client.CONFIG_MAPS):
             # Each may have a megabyte.
-            for stored in list_objects(client, resource, size=20, labels="owner=helm,status=deployed"):
+            for stored in list_objects(
+                client, resource, size=_client.SMALL_PAGE_SIZE, labels="owner=helm,status=deployed"
+            ):
                 try:
                     yield summarize_release(stored, is_secret=resource is _client.SECRETS)
                 except _helm_record.ERRORS:

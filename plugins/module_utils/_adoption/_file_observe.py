@@ -82,7 +82,7 @@ def _find_in_api(node: str, server: str) -> list[FileUse]:
         uses += _file_uses.find_in_object("pod", pod)
     if os.path.exists(_observe.CONTROLLER_CERTIFICATE):
         client = _observe.connect_as_controller(server, timeout=ANSWER_SECONDS)
-        for cron_job in client.list_objects(CRON_JOBS.path()):
+        for cron_job in _client.iterate_objects(client, CRON_JOBS.path()):
             uses += _file_uses.find_in_object("CronJob", cron_job)
     return uses
 

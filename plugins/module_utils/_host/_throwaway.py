@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _h
 _PR_SET_PDEATHSIG = 1
 _CLONE_NEWNS = 0x20000
 _CLONE_NEWNET = 0x40000000
+_MS_BIND = 0x1000
 _MS_REC = 0x4000
 _MS_PRIVATE = 0x40000
 _SIOCSIFFLAGS = 0x8914
@@ -67,6 +68,12 @@ def enter_sandbox() -> None:
     os.chdir(_MOUNT_POINT)
     with socket.socket() as control:
         fcntl.ioctl(control, _SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", _IFF_UP))
+
+
+def bind_file(source: str, name: str) -> None:
+    """Give a file a second name in the sandbox. Unlike a copy, it takes no memory."""
+    with open(name, "xb"):
+        _call_libc("mount", os.fsencode(source), os.fsencode(name), None, ctypes.c_ulong(_MS_BIND), None)
 
 
 def _call_libc(function: str, *arguments: object) -> None:

@@ -26,6 +26,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 
 APPLY = "application/apply-patch+yaml"
 MERGE = "application/merge-patch+json"
+METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"
+
+PAGE_SIZE = 500
+SMALL_PAGE_SIZE = 20
+"""For Secrets and ConfigMaps, each of which may have 1 MiB."""
 
 RETRY_STATUSES = (0, 429, 503, 504)
 RETRY_SECONDS = 0.25
@@ -259,8 +264,17 @@ class Client:
                 return None
             raise
 
+    def get_metadata(self, path: ApiPath) -> Optional[dict[str, Any]]:
+        """Return the metadata of an object, which spares the transfer of its data; None if it does not exist."""
+        try:
+            return dict(self.request("GET", path, accept=METADATA)["metadata"])
+        except KubernetesError as error:
+            if error.status == 404:
+                return None
+            raise
+
     def list_objects(self, path: ApiPath, *, query: Optional[Mapping[str, str]] = None) -> list[dict[str, Any]]:
-        """Return the objects of a collection."""
+        """Return the objects of a small collection. For one that grows with the user's data, use L(iterate_objects)."""
         return self.request("GET", path, query=query).get("items") or []
 
     def apply(self, path: ApiPath, wanted: Mapping[str, Any], *, manager: str, dry_run: bool = False) -> dict[str, Any]:
@@ -391,6 +405,7 @@ class Client:
         query: Optional[Mapping[str, str]] = None,
         body: Optional[Mapping[str, Any]] = None,
         content_type: str = "application/json",
+        accept: str = "application/json",
     ) -> dict[str, Any]:
         """Send a request and return the JSON response.
 
@@ -398,7 +413,7 @@ class Client:
         """
         target = path + ("?" + urllib.parse.urlencode(query) if query else "")
         content = encode_json(body) if body is not None else None
-        headers = {"Accept": "application/json", "Content-Type": content_type, "User-Agent": "quorate.kubernetes"}
+        headers = {"Accept": accept, "Content-Type": content_type, "User-Agent": "quorate.kubernetes"}
         deadline = time.monotonic() + (0 if method == "POST" else self._retry_seconds)
         while True:
             status, text = self._send(method, target, content, headers)
@@ -515,6 +530,14 @@ def list_pages(
         if not continue_token:
             return
         page_query = {**page_query, "continue": continue_token}
+
+
+def iterate_objects(
+    client: Client, path: ApiPath, *, size: int = PAGE_SIZE, query: Optional[Mapping[str, str]] = None
+) -> Iterator[dict[str, Any]]:
+    """Yield the objects of a collection. Only one page is in memory."""
+    for page in list_pages(client, path, size=size, query=query):
+        yield from page.get("items") or []
 
 
 def _read_command_result(stream: IO[bytes]) -> tuple[str, dict[str, Any]]:

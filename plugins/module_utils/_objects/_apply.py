@@ -1,24 +1,22 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads which objects of a snapshot a cluster has, and creates the others."""
+"""Private to quorate.kubernetes: takes the steps that restore the objects of a snapshot."""
 
 from __future__ import annotations
 
-import contextlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _object_text, _volumes
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _object_text
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
     MANAGER,
     Manifest,
+    RestoreError,
     describe,
-    get_key,
-    get_owner_key,
     get_type,
     get_volume_name,
+    is_empty_default_account,
     list_owners,
 )
 
@@ -27,100 +25,59 @@ MAX_ATTEMPTS = 10
 
 
 class Restorer:
-    """Restores the manifests of one namespace, and cluster-scoped ones.
-
-    It asks only for their own API groups, so an aggregated API that is down does not stop it.
+    """Restores objects of one namespace, and cluster-scoped ones.
 
     Attributes:
-        done: the steps that it has taken.
+        warnings: those of the API server, without the values of Secrets.
     """
 
-    def __init__(self, client: _client.Client, manifests: Sequence[Manifest], *, namespace: str) -> None:
+    def __init__(self, client: _client.Client, *, namespace: str) -> None:
         self._client = client
-        self._manifests = manifests
-        self._versions = {get_key(manifest): manifest["apiVersion"] for manifest in manifests}
         self._namespace = namespace
-        self.done: list[str] = []
+        self.warnings: list[str] = []
 
-    def observe(self) -> _plan.ClusterState:
-        found: dict[_plan.Key, Manifest | None] = {}
-        unserved = []
-        for manifest in self._manifests:
-            if not self._client.find_resource(manifest["apiVersion"], manifest["kind"]):
-                unserved.append(get_key(manifest))
-                continue
-            found[get_key(manifest)] = self._client.get(self._locate(manifest))
-            for owner in list_owners(manifest):
-                if get_owner_key(owner) not in found:
-                    found[get_owner_key(owner)] = self._read_owner(owner)
-            volume = get_volume_name(manifest)
-            if volume:
-                found[_plan.VOLUME, volume] = self._client.get(_volumes.VOLUMES.path(name=volume))
-
-        objects = {key: live for key, live in found.items() if live}
-        missing = [manifest for manifest in self._manifests if get_key(manifest) not in objects]
-        services = []
-        if any(get_type(manifest) == "Service" for manifest in missing):
-            services = self._client.list_objects(_client.SERVICES.path())
-        releases = []
-        if any(_plan.get_release(manifest) for manifest in missing):
-            secrets = _client.SECRETS.path(namespace=self._namespace)
-            releases = self._client.list_objects(secrets, query={"labelSelector": "owner=helm"})
-        return _plan.ClusterState(objects, unserved=unserved, services=services, releases=releases)
-
-    def apply(self, plan: _plan.Plan) -> None:
-        """Take the steps, and stop at the first error: a workload must not start without its Secret or its PVC."""
-        for volume, claim in plan.reserve:
-            with self._take_step("rebind", volume):
-                self._reserve(volume, claim)
-        for manifest in plan.create:
-            with self._take_step("create", manifest):
-                self._create(manifest)
-        for manifest in plan.create:
-            with _explain_failure(manifest):
+    def take(self, step: Mapping[str, Any]) -> None:
+        """Take one step. An error of the API names the object, and hides its values if it is a Secret."""
+        manifest = step["manifest"]
+        try:
+            if step["verb"] == "rebind":
+                self._reserve(manifest, step["claim"])
+            elif step["verb"] == "create":
+                self._create(manifest, manager=step["manager"])
+            elif step["verb"] == "finish":
                 self._finish(manifest)
-        for manifest in plan.finish:
-            with self._take_step("finish", manifest):
-                self._finish(manifest)
+            else:
+                self._verify(manifest)
+        except _client.KubernetesError as error:
+            cause = _object_text.redact_secret_values(str(error).split(" failed: ", 1)[-1], manifest)
+            message = f"{describe(manifest)}: {cause}"
+            raise _client.KubernetesError(message, status=error.status, reason=error.reason) from None
+        finally:
+            self.warnings += [_object_text.redact_secret_values(text, manifest) for text in self._client.warnings]
+            self._client.warnings.clear()
 
-    def list_unbound_claims(self) -> list[str]:
-        """Describe each PVC that names its former volume, and is not bound to it yet."""
-        causes = []
-        for manifest in self._manifests:
-            volume = get_volume_name(manifest)
-            live = self._client.get(self._locate(manifest)) if volume else None
-            if live and get_volume_name(live) == volume and live["status"].get("phase") != "Bound":
-                causes.append(f"{describe(manifest)} is not bound to {volume}")
-        return causes
+    def is_unbound(self, claim: Manifest) -> bool:
+        """Whether a PVC names its former volume, and is not bound to it yet."""
+        live = self._client.get(self._locate(claim))
+        return bool(live and get_volume_name(live) == get_volume_name(claim) and live["status"].get("phase") != "Bound")
 
-    @contextlib.contextmanager
-    def _take_step(self, verb: str, manifest: Manifest) -> Iterator[None]:
-        with _explain_failure(manifest):
-            yield
-        self.done.append(f"{verb} {describe(manifest)}")
-
-    def _reserve(self, volume: Manifest, claim: Manifest) -> None:
+    def _reserve(self, volume: Manifest, claim: str) -> None:
         """Point a volume to a claim by its name alone. So it is never free for other claims."""
-        reference = {
-            "namespace": self._namespace,
-            "name": claim["metadata"]["name"],
-            "uid": None,
-            "resourceVersion": None,
-        }
+        reference = {"namespace": self._namespace, "name": claim, "uid": None, "resourceVersion": None}
         # Another manager, because this volume is not an unfinished object.
         self._patch(volume, {"spec": {"claimRef": reference}}, manager=f"{MANAGER}-volumes")
 
-    def _create(self, manifest: Manifest) -> None:
+    def _create(self, manifest: Manifest, *, manager: str) -> None:
         # The garbage collector would delete an object whose owner does not exist yet.
         metadata = {**manifest["metadata"], "ownerReferences": self._resolve_owners(manifest)}
         metadata.pop("managedFields", None)
         body = {**manifest, "metadata": metadata}
         collection = self._find_resource(manifest).path(namespace=self._namespace)
         try:
-            self._client.request("POST", collection, query={"fieldManager": MANAGER}, body=body)
+            self._client.request("POST", collection, query={"fieldManager": manager}, body=body)
         except _client.KubernetesError as error:
             live = self._client.get(self._locate(manifest)) if error.status == CONFLICT else None
-            if live is None or not _plan.is_empty_default_account(live):
+            if live is None or not is_empty_default_account(live):
                 raise
             # Kubernetes was faster. Pods would lack the imagePullSecrets of the former account.
             self._patch(live, body)
@@ -132,32 +89,32 @@ class Restorer:
             try:
                 live = self._client.get(self._locate(manifest))
                 if live is None:
-                    return  # The next plan shows that it is missing.
-                all_owners = _plan.merge_owners(live, owners)
+                    return  # The last step finds that it is missing.
+                all_owners = merge_owners(live, owners)
                 if all_owners != list_owners(live):
                     live = self._patch(live, {"metadata": {"ownerReferences": all_owners}})
-                self._patch(live, {"metadata": {"managedFields": _plan.merge_managers(live, manifest)}})
+                self._patch(live, {"metadata": {"managedFields": merge_managers(live, manifest)}})
                 return
             except _client.KubernetesError as error:
                 if error.status != CONFLICT or attempt == MAX_ATTEMPTS:
                     raise
 
+    def _verify(self, manifest: Manifest) -> None:
+        metadata = self._client.get_metadata(self._locate(manifest))
+        if metadata is None or metadata.get("deletionTimestamp"):
+            raise RestoreError(f"Something has deleted {describe(manifest)} again.")
+
     def _resolve_owners(self, manifest: Manifest) -> list[dict[str, Any]]:
         """Return the references to the owners that exist, with the UIDs that they have now."""
         references = []
         for owner in list_owners(manifest):
-            live = self._read_owner(owner)
-            if live:
-                references.append({**owner, "apiVersion": live["apiVersion"], "uid": live["metadata"]["uid"]})
+            resource = self._client.find_resource(owner["apiVersion"], owner["kind"])
+            if resource is None:
+                continue
+            metadata = self._client.get_metadata(resource.path(name=owner["name"], namespace=self._namespace))
+            if metadata:
+                references.append({**owner, "uid": metadata["uid"]})
         return references
-
-    def _read_owner(self, owner: dict[str, Any]) -> Manifest | None:
-        # A reference may name a version that is no longer served, or that needs a conversion webhook.
-        version = self._versions.get(get_owner_key(owner), owner["apiVersion"])
-        resource = self._client.find_resource(version, owner["kind"])
-        if resource is None:
-            return None
-        return self._client.get(resource.path(name=owner["name"], namespace=self._namespace))
 
     def _patch(self, live: Manifest, patch: dict[str, Any], *, manager: str = MANAGER) -> Manifest:
         """Change an object, unless somebody else has changed it since it was read."""
@@ -174,12 +131,21 @@ class Restorer:
         return resource
 
 
-@contextlib.contextmanager
-def _explain_failure(manifest: Manifest) -> Iterator[None]:
-    """Name the object in an error of the API, and hide its values if it is a Secret."""
-    try:
-        yield
-    except _client.KubernetesError as error:
-        cause = _object_text.redact_secret_values(str(error).split(" failed: ", 1)[-1], manifest)
-        message = f"{describe(manifest)}: {cause}"
-        raise _client.KubernetesError(message, status=error.status, reason=error.reason) from None
+def merge_owners(live: Manifest, owners: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Add the former owners to those of an object. A controller that has adopted it meanwhile stays the only one."""
+    current = list_owners(live)
+    known_uids = {owner["uid"] for owner in current}
+    has_controller = any(owner.get("controller") for owner in current)
+    missing = [owner for owner in owners if owner["uid"] not in known_uids]
+    return current + [owner for owner in missing if not (has_controller and owner.get("controller"))]
+
+
+def merge_managers(live: Manifest, manifest: Manifest) -> list[dict[str, Any]]:
+    """Give the fields back to their former managers. Otherwise server-side apply, as by Helm, would have conflicts."""
+    entries = {}
+    for source in (manifest, live):
+        for entry in source["metadata"].get("managedFields") or []:
+            if entry.get("manager") != MANAGER:
+                entries[entry.get("manager"), entry.get("operation"), entry.get("subresource")] = entry
+    # The API server ignores an empty list. One empty entry clears the field.
+    return list(entries.values()) or [{}]

@@ -56,7 +56,7 @@ API_SERVER_FLAGS = (
     "--enable-priority-and-fairness=false",
     "--watch-cache=false",
 )
-ENVIRONMENT = {"GOMAXPROCS": "1"}
+ENVIRONMENT = {"GOGC": "50", "GOMAXPROCS": "1"}
 
 
 class Decoder:
@@ -101,11 +101,12 @@ def start(*, etcd: str, api_server: str, flags: Sequence[str], signing_key: str,
     They have no network, so they reach no webhook or aggregated API that an object names.
     """
     _throwaway.raise_oom_score()
-    # They run as copies. An upload is not executable, and status would report the installed file outside of its unit.
-    with open(etcd, "rb") as etcd_file, open(api_server, "rb") as api_server_file:
+    # They get other paths, because status would report an installed file that runs outside of its unit.
+    with open(etcd, "rb") as etcd_file:
         _throwaway.enter_sandbox()
+        # An upload is not executable.
         _copy_binary(etcd_file, "throwaway-etcd")
-        _copy_binary(api_server_file, "throwaway-api")
+    _throwaway.bind_file(api_server, "throwaway-api")
     token = secrets.token_hex(16)
     Path("signing.key").write_text(signing_key, encoding="ascii")
     Path("tokens.csv").write_text(f"{token},decoder,decoder,system:masters\n", encoding="ascii")

@@ -17,6 +17,9 @@ MANAGER = "quorate-restore"
 It is replaced by the original ones in the last step. So an object that has it is one that a run has not finished.
 """
 
+BATCH_BYTES = 8 << 20
+"""What one execution of a module gets or returns. So its memory on a master does not depend on the user's data."""
+
 POSTGRES_CLUSTER = "Cluster.postgresql.cnpg.io"
 """The operator CloudNativePG takes the PVCs of a new one over only if they have no owner, and replaces its Services."""
 
@@ -94,6 +97,12 @@ def get_volume_name(manifest: Manifest) -> str:
 
 def is_unfinished(live: Manifest) -> bool:
     return any(entry.get("manager") == MANAGER for entry in live["metadata"].get("managedFields", []))
+
+
+def is_empty_default_account(live: Manifest) -> bool:
+    """Whether this is the ServiceAccount that each namespace gets, and nobody has set a field of it."""
+    has_fields = set(live) - {"apiVersion", "kind", "metadata"} or live["metadata"].get("managedFields")
+    return get_key(live) == ("ServiceAccount", "default") and not has_fields
 
 
 def describe(manifest: Manifest) -> str:

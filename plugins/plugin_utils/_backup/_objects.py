@@ -9,6 +9,7 @@ here.
 
 from __future__ import annotations
 
+import base64
 import ipaddress
 import re
 
@@ -33,6 +34,9 @@ _OWNER_UID_FIELD = 4
 _DATA_FIELD = 2
 _TYPE_FIELD = 3
 _IMMUTABLE_FIELD = 5
+
+# The other data of a ConfigMap.
+_BINARY_DATA_FIELD = 3
 
 # Fields of an entry of that data.
 _NAME_FIELD = 1
@@ -60,6 +64,26 @@ def parse_data(stored: bytes) -> dict[str, bytes]:
         name = _protobuf.read_field(entry, _NAME_FIELD).decode(errors="replace")
         entries[name] = _protobuf.read_field(entry, _VALUE_FIELD)
     return entries
+
+
+def split_data(stored: bytes, *, is_secret: bool) -> tuple[bytes, dict[str, dict[str, str]]]:
+    """Return a Secret or ConfigMap without its data, and the fields with this data as the API has them in JSON."""
+    names = {_DATA_FIELD: "data"} if is_secret else {_DATA_FIELD: "data", _BINARY_DATA_FIELD: "binaryData"}
+    kept_fields: list[_protobuf.Field] = []
+    data: dict[str, dict[str, str]] = {}
+    try:
+        for number, entry in _protobuf.parse_fields(read_message(stored)):
+            if number not in names or not isinstance(entry, bytes):
+                kept_fields.append((number, entry))
+                continue
+            name = _protobuf.read_field(entry, _NAME_FIELD).decode(errors="replace")
+            value = _protobuf.read_field(entry, _VALUE_FIELD)
+            if is_secret or number == _BINARY_DATA_FIELD:
+                value = base64.b64encode(value)
+            data.setdefault(names[number], {})[name] = value.decode(errors="replace")
+        return replace_message(stored, _protobuf.encode_message(kept_fields)), data
+    except _protobuf.ProtobufError:
+        return stored, {}
 
 
 def is_damaged_secret(stored: bytes) -> bool:

@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, StoredName
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects, _snapshot
 
 
 def decrypt(
@@ -39,6 +39,11 @@ def read_objects(
     names = {value.path: stored for value in values if (stored := StoredName.parse(value.path))}
     contents = {value.path: value.content for value in values}
     built_in = {path: contents[path] for path, stored in names.items() if not stored.is_custom}
+    # The data of Secrets and ConfigMaps is most of a large namespace, and needs no API server.
+    data = {}
+    for path, stored in names.items():
+        if stored.resource in ("configmaps", "secrets"):
+            built_in[path], data[path] = _objects.split_data(contents[path], is_secret=stored.resource == "secrets")
     decoded = decode(built_in)
 
     objects = {}
@@ -46,7 +51,7 @@ def read_objects(
     for path, stored in sorted(names.items()):
         saved = _parse_json(contents[path]) if stored.is_custom else decoded.get(path)
         if isinstance(saved, dict) and not _manifests_plan.find_identity_problem(saved):
-            objects[stored] = saved
+            objects[stored] = saved | data.get(path, {})
         else:
             problems.append(f"{stored.resource}/{stored.name} CANNOT BE READ: {_explain(contents[path], keys)}.")
     return objects, problems

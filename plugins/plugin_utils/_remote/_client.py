@@ -18,6 +18,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, to_one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _options, _rclone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._rclone import StorageError, Unavailable
 
@@ -25,6 +26,9 @@ __all__ = ["BackupStorage", "StorageError", "Unavailable"]
 
 LIMITS = ("--contimeout=10s", "--timeout=60s", "--retries=2", "--low-level-retries=2")
 """By default, rclone tries a storage that is down for many minutes."""
+
+MAX_DIRECTORY_BYTES = 1 << 30
+"""Enough for 10,000 archives of pki."""
 
 EXIT_DIRECTORY_NOT_FOUND = 3
 PARTIAL_SUFFIX = ".part"
@@ -42,6 +46,7 @@ HINTS = {
     ),
     "known_hosts_file": f"Add the host keys of the server to that file, which is {_rclone.KNOWN_HOSTS} by default",
     "failed to authenticate decrypted block": "The file is damaged, or somebody has replaced it",
+    "ransfer limit reached": f"Its archives have more than {MAX_DIRECTORY_BYTES >> 30} GiB. Move foreign files out",
     "AccessDenied": (
         "The key has to list, read, write and delete there. "
         "For the credentials of the machine or its environment, set env_auth"
@@ -104,12 +109,21 @@ class BackupStorage:
         return {f"{MEMBERS_DIRECTORY}/{entry['Path']}": _parse_time(entry.get("ModTime", "")) for entry in entries}
 
     def read(self, name: str) -> bytes:
-        return self._run("cat", self._locate(name))
+        """Return an archive of keys or a record. Whoever can write to the storage may have made it larger."""
+        content = self._run("cat", f"--count={_local.MAX_FILE_BYTES + 1}", self._locate(name))
+        if len(content) > _local.MAX_FILE_BYTES:
+            raise StorageError(
+                f"{name} in {self.path} is larger than {_local.MAX_FILE_BYTES >> 20} MiB, "
+                "so it is not a file of the cluster. Move it out of the storage."
+            )
+        return content
 
     def read_directory(self, directory: str) -> dict[str, bytes]:
-        """Return the content of all files of a directory, by name. This is faster than reading them one by one."""
+        """Return the files of a directory by name, except those that L(read) refuses. It is faster than that."""
+        limits = (f"--max-size={_local.MAX_FILE_BYTES}B", f"--max-transfer={MAX_DIRECTORY_BYTES}B")
         with tempfile.TemporaryDirectory() as copy:
-            self._run("copy", "--max-depth=1", f"--exclude=*{PARTIAL_SUFFIX}", self._locate(f"{directory}/"), copy)
+            source = self._locate(f"{directory}/")
+            self._run("copy", "--max-depth=1", f"--exclude=*{PARTIAL_SUFFIX}", *limits, source, copy)
             return {f"{directory}/{path.name}": path.read_bytes() for path in Path(copy).iterdir()}
 
     def download(self, name: str, path: Path) -> None:

@@ -54,6 +54,16 @@ def assert_works(remote):
     remote.delete("state/one")
 
 
+def test_huge_file_among_the_archives_is_not_read(tmp_path):
+    storage = BackupStorage(str(tmp_path))
+    storage.write("state/small", b"content")
+    with (tmp_path / "state/huge").open("wb") as file:
+        file.truncate(1 << 40)
+    assert storage.read_directory("state") == {"state/small": b"content"}
+    with pytest.raises(StorageError, match=r"state/huge in .* is larger than 64 MiB"):
+        storage.read("state/huge")
+
+
 @pytest.mark.parametrize(
     ("path", "settings", "message"),
     [

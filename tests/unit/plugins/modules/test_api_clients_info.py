@@ -76,9 +76,9 @@ class Client:
     def __init__(self, *config_maps: dict[str, Any]) -> None:
         self._config_maps = list(config_maps)
 
-    def list_objects(self, _path: str, *, query: dict[str, str]) -> list[dict[str, Any]]:
-        assert query == {"fieldSelector": "metadata.name=kube-root-ca.crt"}
-        return self._config_maps
+    def request(self, _method: str, _path: str, *, query: dict[str, str]) -> dict[str, Any]:
+        assert query["fieldSelector"] == "metadata.name=kube-root-ca.crt"
+        return {"items": self._config_maps}
 
 
 @pytest.mark.parametrize(

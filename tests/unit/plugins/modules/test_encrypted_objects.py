@@ -55,5 +55,5 @@ class FakeClient:
 
 @pytest.mark.parametrize("expired", [pytest.param(False, id="valid token"), pytest.param(True, id="expired token")])
 def test_objects_of_all_pages(*, expired: bool) -> None:
-    found = encrypted_objects.list_objects(FakeClient(expired=expired), "/api/v1/secrets")  # type: ignore[arg-type]
+    found = _client.iterate_objects(FakeClient(expired=expired), "/api/v1/secrets")  # type: ignore[arg-type]
     assert [entry["metadata"]["name"] for entry in found] == ["a", "b"]

@@ -12,7 +12,6 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
-    MANAGER,
     POSTGRES_CLUSTER,
     Manifest,
     describe,
@@ -20,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model
     get_owner_key,
     get_type,
     get_volume_name,
+    is_empty_default_account,
     is_unfinished,
     list_owners,
 )
@@ -27,7 +27,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model
 Key = tuple[str, str]
 
 VOLUME = "PersistentVolume"
-DEFAULT_ACCOUNT = ("ServiceAccount", "default")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -37,8 +36,8 @@ class ClusterState:
     Attributes:
         objects: those of the manifests, their owners and their volumes, as far as they exist.
         unserved: the manifests whose kind and version the API does not serve.
-        services: those of all namespaces.
-        releases: the Secrets of Helm in the namespace.
+        services: those of all namespaces, with their addresses and ports only.
+        releases: the Secrets of Helm in the namespace, without their data.
     """
 
     objects: Mapping[Key, Manifest]
@@ -167,8 +166,8 @@ class Planner:
                 self._plan.notes.append(f"{describe(manifest)} is left out, because the release has other revisions.")
 
     def _is_other_revision(self, live: Manifest) -> bool:
-        saved = self._manifests.get(("Secret", live["metadata"]["name"]), {})
-        return bool(saved.get("data") != live.get("data"))
+        key = ("Secret", live["metadata"]["name"])
+        return key not in self._manifests or self._manifests[key].get("data") != self._live.get(key, {}).get("data")
 
     def _plan_object(self, manifest: Manifest) -> None:
         live = self._live.get(get_key(manifest))
@@ -262,12 +261,6 @@ def get_release(manifest: Manifest) -> str:
     return str(manifest["metadata"].get("labels", {}).get("name", ""))
 
 
-def is_empty_default_account(live: Manifest) -> bool:
-    """Whether this is the ServiceAccount that each namespace gets, and nobody has set a field of it."""
-    has_fields = set(live) - {"apiVersion", "kind", "metadata"} or live["metadata"].get("managedFields")
-    return get_key(live) == DEFAULT_ACCOUNT and not has_fields
-
-
 def sort_for_creation(manifests: Mapping[Key, Manifest]) -> list[Manifest]:
     """Sort by kind, and otherwise put dependents before their owners.
 
@@ -292,23 +285,3 @@ def sort_for_creation(manifests: Mapping[Key, Manifest]) -> list[Manifest]:
         return is_quota, _manifests_plan.rank_kind("" if is_custom else manifest["kind"]), -count_ancestors(manifest)
 
     return sorted(manifests.values(), key=rank)
-
-
-def merge_owners(live: Manifest, owners: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Add the former owners to those of an object. A controller that has adopted it meanwhile stays the only one."""
-    current = list_owners(live)
-    known_uids = {owner["uid"] for owner in current}
-    has_controller = any(owner.get("controller") for owner in current)
-    missing = [owner for owner in owners if owner["uid"] not in known_uids]
-    return current + [owner for owner in missing if not (has_controller and owner.get("controller"))]
-
-
-def merge_managers(live: Manifest, manifest: Manifest) -> list[dict[str, Any]]:
-    """Give the fields back to their former managers. Otherwise server-side apply, as by Helm, would have conflicts."""
-    entries = {}
-    for source in (manifest, live):
-        for entry in source["metadata"].get("managedFields") or []:
-            if entry.get("manager") != MANAGER:
-                entries[entry.get("manager"), entry.get("operation"), entry.get("subresource")] = entry
-    # The API server ignores an empty list. One empty entry clears the field.
-    return list(entries.values()) or [{}]

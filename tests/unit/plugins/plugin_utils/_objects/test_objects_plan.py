@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import _model, _plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import _apply, _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _plan
 
 UNFINISHED = {"managedFields": [{"manager": _model.MANAGER}]}
 
@@ -103,7 +104,7 @@ def revision(name, content="saved"):
     ],
 )
 def test_helm_history_is_not_mixed_with_another_one(live, created):
-    result = plan([revision("web.v1"), revision("web.v2")], [live], releases=[live])
+    result = plan([revision("web.v1"), revision("web.v2")], [live], releases=[live | {"data": None}])
     assert [one["metadata"]["name"] for one in result.create] == created
 
 
@@ -134,7 +135,7 @@ def test_dependents_come_before_their_owners_also_beside_a_cycle():
 
 def test_controller_that_has_adopted_an_object_stays_the_only_one():
     live = build("Secret", "a", metadata={"ownerReferences": [{"uid": "new", "controller": True}]})
-    owners = _plan.merge_owners(live, [{"uid": "old", "controller": True}, {"uid": "other"}, {"uid": "new"}])
+    owners = _apply.merge_owners(live, [{"uid": "old", "controller": True}, {"uid": "other"}, {"uid": "new"}])
     assert [owner["uid"] for owner in owners] == ["new", "other"]
 
 
