@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import re
 from collections.abc import Callable, Iterator, Mapping
@@ -16,12 +17,13 @@ UNSET = "(unset)"
 MAX_VALUE_LENGTH = 80
 
 _FLAG_LINE = re.compile(r'(?m)^[ \t]*"?(--[\w.-]+)=(.*?)"?(?: \\)?$')
+_DIRECTIVE_LINE = re.compile(r"(?m)^(\w+)=(.*)$")
 _YAML_LINE = re.compile(r"( *(?:- )*)([\w./-]+:(?: |$))?(.*)")
 
 
-def _parse_flags(unit: str) -> dict[str, str]:
+def _parse_unit(unit: str, *, line: re.Pattern[str] = _FLAG_LINE) -> dict[str, str]:
     values: dict[str, list[str]] = {}
-    for name, value in _FLAG_LINE.findall(unit):
+    for name, value in line.findall(unit):
         values.setdefault(name, []).append(value)
     return {name: ",".join(texts) for name, texts in values.items()}
 
@@ -29,7 +31,7 @@ def _parse_flags(unit: str) -> dict[str, str]:
 _PARSERS: Mapping[str, Callable[[str], dict[str, str]]] = {
     ".conf": _settings_file.parse_toml,
     ".json": _settings_file.parse_yaml,
-    ".service": _parse_flags,
+    ".service": _parse_unit,
     ".toml": _settings_file.parse_toml,
     ".yaml": _settings_file.parse_yaml,
 }
@@ -38,6 +40,8 @@ _PARSERS: Mapping[str, Callable[[str], dict[str, str]]] = {
 def describe(path: str, *, before: str, after: str) -> list[str]:
     """Return a line such as "maxPods: 110 -> 150" for each changed setting. A new file has none."""
     parse = _PARSERS.get(os.path.splitext(path)[1])
+    if ".service.d/" in path:
+        parse = functools.partial(_parse_unit, line=_DIRECTIVE_LINE)
     if not parse or not before:
         return []
     old = parse(before)
