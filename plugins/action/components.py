@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Sections
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _inventory_sources
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _host_action,
     _implied_changes,
@@ -20,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _damage_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _progress, _restarts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _progress, _restarts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
 
@@ -78,7 +79,7 @@ def _advise(failure: Mapping[str, Any], host: str, task_vars: Mapping[str, Any])
     """Return what the user can do if a component has failed because its data is damaged; otherwise nothing."""
     component = str(failure.get("component"))
     journal = str(failure.get("journal"))
-    inventory = _failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or [])
+    inventory = _inventory_sources.format_options(task_vars.get("ansible_inventory_sources") or [])
     for_etcd = _damage_plan.explain_failed_start(component, host, journal)
     return for_etcd or _runtime_rebuild.advise(component, host=host, journal=journal, inventory=inventory)
 

@@ -30,7 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topolo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _timers
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _timers
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
     _hardening,
@@ -195,7 +195,7 @@ def _build_settings(
     renewal_seconds = _pki_plan.compute_renewal_window(certificate_days, arguments["renew_before_days"])
     master_variables = _ansible.get_raw_variables(task_vars["hostvars"], topology["masters"][0])
     return _status_model.StatusSettings(
-        inventory=_failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or []),
+        inventory=_inventory_sources.format_options(task_vars.get("ansible_inventory_sources") or []),
         coredns=arguments["coredns"],
         backup_days=arguments["backup_days"],
         drill_days=arguments["drill_days"],

@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _inventory_sources
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
     _applications,
     _base,
@@ -24,7 +24,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory impo
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _outdated_pods
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import (
-    _failure,
     _summary,
     _timers,
     _window_report,
@@ -103,7 +102,7 @@ def _suggest_in_trial(topology: _cluster_topology.Topology | None, task_vars: Ma
 
 
 def _format_command(playbook: str, task_vars: Mapping[str, Any]) -> str:
-    inventory = _failure.format_inventory_options(task_vars.get("ansible_inventory_sources") or [])
+    inventory = _inventory_sources.format_options(task_vars.get("ansible_inventory_sources") or [])
     return f"ansible-playbook {inventory} {playbook}"
 
 

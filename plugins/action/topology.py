@@ -62,7 +62,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import
     _scale_record,
     _version_record,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _runtime_rebuild
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
@@ -677,7 +676,7 @@ def _explain_warnings_about_pki(state: _CheckState) -> list[str]:
     if not os.path.isdir(pki) or not _inventory_sources.is_read_as_inventory(str(pki), sources=sources):
         return []
     files = sorted({str(variables.get("inventory_file")) for variables in state.variables.values()})
-    options = _failure.format_inventory_options([file for file in files if os.path.isfile(file)])
+    options = _inventory_sources.format_options([file for file in files if os.path.isfile(file)])
     return [
         f"Ansible has tried to read the files in {pki} as inventory, which causes its warnings above. "
         f"Name the inventory file instead of its directory: {options}. "

@@ -20,6 +20,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import t
 
 FACT = "cluster_topology"
 
+API_COMPONENTS = ("etcd-load-balancer", "kube-apiserver")
+"""The API of a master is down without either, so they change in one step."""
+
 
 class Requirements(TypedDict):
     """What a host needs to be part of the cluster."""

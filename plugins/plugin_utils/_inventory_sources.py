@@ -8,7 +8,8 @@ from __future__ import annotations
 import glob
 import os
 import re
-from collections.abc import Iterable
+import shlex
+from collections.abc import Iterable, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
@@ -58,3 +59,14 @@ def check_snapshots(cluster_directory: str, *, sources: Iterable[str]) -> list[P
             "Or set ignore_patterns in ansible.cfg, see docs/get-started.md#make-runs-faster-and-quieter",
         )
     ]
+
+
+def format_options(sources: Sequence[str]) -> str:
+    """Format the options that name the inventory of this run, with short paths, quoted for a shell."""
+    options = []
+    for source in sources:
+        path = str(source)
+        if os.path.exists(path):
+            path = min(path, os.path.relpath(path), key=len)
+        options.append(f"-i {shlex.quote(path)}")
+    return " ".join(options)

@@ -16,13 +16,12 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _inventory_sources
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import ArtifactResolver
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import KUBERNETES
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 
 
 def expand(
@@ -70,5 +69,5 @@ def build_resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str
     """Build the resolver that finds, downloads and verifies files for a host."""
     # Ansible creates this directory for each run, and deletes it at the end.
     memory = RequestCache(str(_run_folder.path("artifacts")), host=host)
-    inventory = _failure.format_inventory_options(_ansible.get_command_line().get("inventory") or ())
+    inventory = _inventory_sources.format_options(_ansible.get_command_line().get("inventory") or ())
     return ArtifactResolver(settings, check=check, progress=action._display.display, memory=memory, inventory=inventory)

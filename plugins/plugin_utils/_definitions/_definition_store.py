@@ -19,7 +19,6 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal, _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _references
 
 with contextlib.suppress(ImportError):  # _x509.py reports it.
@@ -81,19 +80,22 @@ def forget(variables: Mapping[str, Any]) -> None:
     shutil.rmtree(_run_folder.path(_get_directory(variables)), ignore_errors=True)
 
 
+def forget_all() -> None:
+    """Drop the definitions of all hosts."""
+    shutil.rmtree(_run_folder.path("definitions"), ignore_errors=True)
+
+
 def _get_directory(variables: Mapping[str, Any]) -> str:
     return f"definitions/{_journal.digest(str(variables['inventory_hostname']))}"
 
 
 def _hash_inputs(names: Iterable[str], variables: Mapping[str, Any]) -> str:
-    """Hash the variables as they are written, the facts, and the number of the survey.
+    """Hash the variables as they are written, and the facts.
 
-    The survey stands for the observation, and for the keys in the directory pki. Each restart changes the observation,
-    but the run still wants what it has planned.
+    Each restart changes the observation, but the run still wants what it has planned.
     """
     values = {name: variables[name] for name in names if name in variables}
     facts = {name: value for name, value in variables.get("ansible_facts", {}).items() if name != _observation.FACT}
-    survey = _run_plan.load_data()["survey"]["number"]
     # A value of the vault stays encrypted: the host may not need it, and the run may lack its password.
-    text = json.dumps([values, facts, survey], default=lambda value: type(value).__name__, skipkeys=True)
+    text = json.dumps([values, facts], default=lambda value: type(value).__name__, skipkeys=True)
     return hashlib.sha256(text.encode()).hexdigest()

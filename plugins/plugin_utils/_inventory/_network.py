@@ -40,6 +40,10 @@ IMPLICIT_FIXED_SETTINGS = {"cluster_network": "flannel", PODS_IPV6: "", SERVICES
 PLUGINS = {"flannel": Flannel(), NONE: NetworkPlugin()}
 """The values of cluster_network. Each but C(none) has a role of its name."""
 
+SETTINGS_FILE = "/etc/kubernetes/cluster.json"
+FIXED_SETTINGS_FILES = (SETTINGS_FILE, *(path for plugin in PLUGINS.values() for path in plugin.contents))
+"""The files in which a node has the settings that cannot change."""
+
 CNI_CHART = r"(.*/)?(antrea|calico|cilium|flannel|kube-ovn|kube-router|tigera-operator)(-v?\d[^/]*|\.tgz)?/?"
 """The names, addresses and paths of the charts whose add-ons need no C(network: true)."""
 

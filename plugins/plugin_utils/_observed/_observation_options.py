@@ -8,7 +8,6 @@ This is the one task that each host has in each run. Expressions in its argument
 
 from __future__ import annotations
 
-import itertools
 import os
 from collections.abc import Callable
 from typing import Any
@@ -22,18 +21,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model im
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host, Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import PLUGINS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import (
+    FIXED_SETTINGS_FILES,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._system_packages import VIRTUAL_ADDRESS
 
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
 BOOTSTRAP_FILE = "/etc/etcd/bootstrap.env"
-SETTINGS = "/etc/kubernetes/cluster.json"
-_NETWORK_FILES = tuple(itertools.chain.from_iterable(plugin.contents for plugin in PLUGINS.values()))
-FIXED_SETTINGS = (SETTINGS, *_NETWORK_FILES)
-"""The files in which a node has the settings that cannot change."""
 CONTENTS = (
     BOOTSTRAP_FILE,
-    *FIXED_SETTINGS,
+    *FIXED_SETTINGS_FILES,
     "/etc/kubernetes/kube-apiserver/authorization.yaml",
     "/etc/kubernetes/pool-approver/pools.json",
     *_firewall.FILES,

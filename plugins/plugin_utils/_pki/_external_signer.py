@@ -11,7 +11,7 @@ import subprocess
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
 if TYPE_CHECKING:
     from cryptography import x509
@@ -78,7 +78,7 @@ def sign(
     return _x509.read_bundle(completed.stdout)[0]
 
 
-def _find_problem(content: _plan.CertificateContent | None, subject: _x509.Subject, public_key: str) -> str:
+def _find_problem(content: _x509.CertificateContent | None, subject: _x509.Subject, public_key: str) -> str:
     """Return what is wrong with the certificate of an external signer, or an empty string."""
     if content is None:
         return "it returned no certificate"

@@ -83,7 +83,7 @@ def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
     return yaml.safe_dump(json.loads(json.dumps(content)), sort_keys=False)
 
 
-def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tuple[Kubeconfig, _plan.CertificateContent]:
+def read(text: Optional[bytes], authorities: Iterable[x509.Certificate]) -> tuple[Kubeconfig, _x509.CertificateContent]:
     """Parse the content of a file, and its certificate."""
     if text is None:
         raise KubeconfigError("it is missing")
@@ -213,7 +213,7 @@ def _read_namespace(parsed: dict[str, Any]) -> str:
 
 
 def _find_differences(
-    existing: Kubeconfig, wanted: Kubeconfig, content: _plan.CertificateContent, issuer: Optional[_plan.Issuer]
+    existing: Kubeconfig, wanted: Kubeconfig, content: _x509.CertificateContent, issuer: Optional[_plan.Issuer]
 ) -> list[str]:
     differences = []
     if existing.cluster != wanted.cluster:

@@ -20,37 +20,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model imp
     CertificateError,
     TrustBundle,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._x509 import CertificateContent
 
 DAY = 86400.0
-
-
-@dataclasses.dataclass(frozen=True)
-class CertificateContent:
-    """Content of an existing certificate. Digests are SHA-256 in hexadecimal.
-
-    Attributes:
-        issuer: digest of the CA certificate that signed it; empty if no CA of this cluster did.
-        chain: digests of the certificates that follow it in its file.
-        public_key: digest of its public key.
-    """
-
-    common_name: str
-    organizations: tuple[str, ...]
-    dns: tuple[str, ...]
-    addresses: tuple[str, ...]
-    usages: tuple[str, ...]
-    key_type: str
-    issuer: str
-    chain: tuple[str, ...]
-    public_key: str
-    serial: str
-    not_before: float
-    not_after: float
-
-    @property
-    def days(self) -> int:
-        """Its lifetime."""
-        return max(1, round((self.not_after - self.not_before) / DAY))
 
 
 @dataclasses.dataclass(frozen=True)

@@ -15,7 +15,7 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Optional, Union
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _key_encryption, _plan, _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _key_encryption, _vault
 
 try:
     import nacl  # noqa: F401 - only a restore uses it, which is too late to miss it
@@ -62,6 +62,35 @@ def _get_usage_oids() -> dict[str, x509.ObjectIdentifier]:
 
 def _get_curves() -> dict[str, ec.EllipticCurve]:
     return {"ecdsa-p256": ec.SECP256R1(), "ecdsa-p384": ec.SECP384R1()}
+
+
+@dataclasses.dataclass(frozen=True)
+class CertificateContent:
+    """Content of an existing certificate. Digests are SHA-256 in hexadecimal.
+
+    Attributes:
+        issuer: digest of the CA certificate that signed it; empty if no CA of this cluster did.
+        chain: digests of the certificates that follow it in its file.
+        public_key: digest of its public key.
+    """
+
+    common_name: str
+    organizations: tuple[str, ...]
+    dns: tuple[str, ...]
+    addresses: tuple[str, ...]
+    usages: tuple[str, ...]
+    key_type: str
+    issuer: str
+    chain: tuple[str, ...]
+    public_key: str
+    serial: str
+    not_before: float
+    not_after: float
+
+    @property
+    def days(self) -> int:
+        """Its lifetime."""
+        return max(1, round(datetime.timedelta(seconds=self.not_after - self.not_before) / datetime.timedelta(days=1)))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -244,12 +273,12 @@ def read_request(pem: str) -> x509.CertificateSigningRequest:
     return request
 
 
-def read_content(pem: str, authorities: Iterable[x509.Certificate]) -> Optional[_plan.CertificateContent]:
+def read_content(pem: str, authorities: Iterable[x509.Certificate]) -> Optional[CertificateContent]:
     """Parse a certificate, or None if it cannot be read."""
     try:
         leaf, *chain = read_bundle(pem)
         dns, addresses = _read_alternative_names(leaf)
-        return _plan.CertificateContent(
+        return CertificateContent(
             common_name="".join(_read_subject_values(leaf, NameOID.COMMON_NAME)),
             organizations=tuple(sorted(_read_subject_values(leaf, NameOID.ORGANIZATION_NAME))),
             dns=dns,

@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _identity, _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import SETTINGS_FILE
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
     PreflightFacts,
@@ -89,7 +89,7 @@ def _compare_settings(facts: PreflightFacts, contents: Mapping[str, str | None])
         # If a host belongs to a cluster, the CAs are lost, and the pod network with them. The module authorities
         # reports that.
         fixed = {name: value for name, value in fixed.items() if name != "cluster_pod_network"}
-    if changes := describe_setting_changes(fixed, recorded=contents.get(SETTINGS) or ""):
+    if changes := describe_setting_changes(fixed, recorded=contents.get(SETTINGS_FILE) or ""):
         yield (
             f"The cluster was built with other settings: the inventory would change {', '.join(changes)}. Addresses and tokens of running pods and "
             "Services would become invalid. Restore the former values, or build another cluster and move your workloads there."

@@ -18,7 +18,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology, get_trial_version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import (
+    API_COMPONENTS,
+    Topology,
+    get_trial_version,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trial
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
     ERROR,
@@ -26,7 +30,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._mod
     PreflightFacts,
     PreflightFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import API_COMPONENTS
 
 PACKAGES = _component_table.get_component_packages()
 """The package of each component whose version is compared."""

@@ -13,7 +13,7 @@ import re
 from collections.abc import Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale, _size_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import SETTINGS_FILE
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rebuild import _master_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rebuild._master_files import MasterFiles
 
@@ -25,7 +25,7 @@ def derive_scale(masters: Sequence[MasterFiles]) -> _scale.ScaleRecord:
         matches = [master for master in masters if re.search(pattern, master.read(path), re.MULTILINE)]
         return 2 * len(matches) > len(masters)
 
-    is_wide = have(SETTINGS, f'"cluster_pod_network": "{re.escape(_scale.WIDE_POD_NETWORK)}"')
+    is_wide = have(SETTINGS_FILE, f'"cluster_pod_network": "{re.escape(_scale.WIDE_POD_NETWORK)}"')
     reserves = have(_master_files.KUBELET_CONFIG, "^(kube|system)Reserved:")
     scale = _scale.ScaleRecord(
         size=_derive_size(masters[0]),

@@ -12,8 +12,8 @@ from collections.abc import Mapping
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _mask
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import SETTINGS_FILE
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import (
     TEXT,
     allow_none,
@@ -40,7 +40,7 @@ PATHS = (
     POOL_KEY,
     _pool_secrets.RECORD,
     _claim.RECORDS,
-    SETTINGS,
+    SETTINGS_FILE,
     API_SERVER_UNIT,
     POLICY_UNIT,
     KUBELET_CONFIG,

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import os
 import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -84,14 +83,3 @@ def format_command(
     if trial:
         words += ["-e", f"upgrade_trial={trial}"]
     return shlex.join(words)
-
-
-def format_inventory_options(sources: Sequence[str]) -> str:
-    """Format the options that name the inventory of this run, with short paths, quoted for a shell."""
-    options = []
-    for source in sources:
-        path = str(source)
-        if os.path.exists(path):
-            path = min(path, os.path.relpath(path), key=len)
-        options.append(f"-i {shlex.quote(path)}")
-    return " ".join(options)

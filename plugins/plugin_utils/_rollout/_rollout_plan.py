@@ -15,6 +15,7 @@ from typing import Any, Optional
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import API_COMPONENTS
 
 # Stages in their order. One step or play changes the hosts of each stage.
 JOIN_ETCD = "join_etcd"
@@ -35,8 +36,6 @@ REMOVE = "remove"
 
 API_SERVER = "kube-apiserver"
 EVENTS = "etcd-events"
-API_COMPONENTS = ("etcd-load-balancer", API_SERVER)
-"""The API of a master is down without either, so they change in one step."""
 
 _JOIN_CONDITION = (
     "before, all other members are healthy, and any former member of this host is removed; "

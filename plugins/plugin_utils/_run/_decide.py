@@ -25,6 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observati
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import (
+    API_COMPONENTS,
     Host,
     Topology,
     get_maintenance,
@@ -466,7 +467,7 @@ def plan_replacement(
             spare already.
         has_events: whether the etcd for Events has a quorum.
     """
-    expected = set(_rollout_plan.API_COMPONENTS) if resumes else set()
+    expected = set(API_COMPONENTS) if resumes else set()
     matching = [
         name for name in topology["masters"] if name in control_planes and set(control_planes[name]) <= expected
     ]

@@ -14,6 +14,7 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _applications, _new_hosts, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _definition_store
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model
 
@@ -26,6 +27,9 @@ FAILED_NODES = "nodes_failed"
 
 def save(plan: _model.Plan) -> dict[str, Any]:
     """Replace the plan of the run, and return it as plain data."""
+    if plan.survey.number != load_data()["survey"]["number"]:
+        # A new survey has new observations, and may have other keys.
+        _definition_store.forget_all()
     data = serialize(plan)
     _run_folder.write(FILE, data)
     return data

@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model i
 from ansible_collections.quorate.kubernetes.plugins.module_utils._witness._question import Question
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import FIXED_SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._network import FIXED_SETTINGS_FILES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_shape import (
     BOOLEAN,
     MAX_OBSERVATION_BYTES,
@@ -149,7 +149,7 @@ def build_question(topology: Topology, *, all_nodes: bool = False) -> Question:
             MEMBER_CERTIFICATE,
             _pool_secrets.RECORD,
             _authorization.PATH,
-            *FIXED_SETTINGS,
+            *FIXED_SETTINGS_FILES,
             ADOPTION,
         ],
         "storage": list(ETCD_CLIENT_FILES),
@@ -192,7 +192,7 @@ def parse(host: str, answer: Any) -> HostReport:
         signing_key=signing_keys.pop() if len(signing_keys) == 1 else "",
         pools=pools,
         authorization=contents.get(_authorization.PATH, ""),
-        settings={path: contents.get(path, "") for path in FIXED_SETTINGS},
+        settings={path: contents.get(path, "") for path in FIXED_SETTINGS_FILES},
         members=_parse_peer_list(answer["members"]),
         masters=_parse_peer_list(answer["masters"]),
         endpoints=[Peer(**peer) for peer in answer["endpoints"]],

@@ -12,8 +12,8 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import status
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _units
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _inventory_sources
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure
 from tests.observations import NETWORK
 
 TOPOLOGY: dict[str, Any] = {
@@ -149,6 +149,6 @@ def test_login(variables: dict[str, str], destination: str) -> None:
 def test_inventory_options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (tmp_path / "my cluster").mkdir()
     monkeypatch.chdir(tmp_path)
-    assert _failure.format_inventory_options([str(tmp_path / "my cluster"), "m1,"]) == "-i 'my cluster' -i m1,"
+    assert _inventory_sources.format_options([str(tmp_path / "my cluster"), "m1,"]) == "-i 'my cluster' -i m1,"
     monkeypatch.chdir("/usr/share")
-    assert _failure.format_inventory_options(["/etc"]) == "-i /etc"
+    assert _inventory_sources.format_options(["/etc"]) == "-i /etc"

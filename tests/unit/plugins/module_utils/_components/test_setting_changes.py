@@ -61,6 +61,6 @@ def test_diff_hides_a_secret_on_a_later_line_and_keeps_the_rest(text):
 def test_directive_of_a_drop_in_keeps_its_words():
     path = "/etc/systemd/system/systemd-sysctl.service.d/10-quorate.conf"
     before, after = (f"[Service]\nExecStartPost=systemctl restart {units}\n" for units in ("a", "a b"))
-    assert _setting_changes.describe(path, before=before, after=after) == [
+    assert describe(path, before=before, after=after) == [
         "ExecStartPost: systemctl restart a -> systemctl restart a b"
     ]

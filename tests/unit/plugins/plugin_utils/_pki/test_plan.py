@@ -9,6 +9,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as c
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as p
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
 
 NOW = 1_800_000_000.0
 ISSUER = p.Issuer(fingerprint="issuer", chain=(), not_after=NOW + 3000 * p.DAY)
@@ -23,7 +24,7 @@ ENTRY: dict[str, Any] = {
     "owner": "etcd",
 }
 WANTED = c.parse_certificate(ENTRY)
-CONTENT = p.CertificateContent(
+CONTENT = _x509.CertificateContent(
     common_name="m1",
     organizations=("a", "b"),
     dns=("localhost", "m1"),
