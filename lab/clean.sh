@@ -4,7 +4,7 @@
 set -euo pipefail
 
 settings=$(dirname "$0")/group_vars/all.yml
-header=$(sed -n 's/^HEADER = "\(.*\)"$/\1/p' "$(dirname "$0")/../plugins/plugin_utils/_git.py")
+header=$(sed -n 's/^HEADER = "\(.*\)"$/\1/p' "$(dirname "$0")/../plugins/plugin_utils/_common/_git.py")
 
 for inventory in "$@"; do
     # The CAs of a real cluster cannot be restored. Only inventories of the lab link these settings, because they use the lab's SSH key.

@@ -15,7 +15,8 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins, _run_memory, _sources, _web
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _run_memory, _sources, _web
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
 
 from .process import LabError, print_status
 from .programs import Download, Item

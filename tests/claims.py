@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _history_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
 
 
 def is_script(program: bytes) -> bool:

@@ -6,7 +6,7 @@ import functools
 import tempfile
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _archive,
     _authority,
     _authority_apply,

@@ -15,11 +15,11 @@ from cryptography.hazmat.primitives.serialization import PrivateFormat
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_uses
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import _answer, _propose
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _answer, _propose
 from tests import certificates
 
-FIXTURE = Path(__file__).parent / "unit/plugins/plugin_utils/_adoption/_survey/fixtures/answers.json"
+FIXTURE = Path(__file__).parent / "unit/plugins/plugin_utils/_operations/_adoption/_survey/fixtures/answers.json"
 MASTERS = ("m1", "m2", "m3")
 API, CONTROLLERS, SCHEDULER, ETCD = "kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"
 ENCRYPTION = "encryption-provider-config"

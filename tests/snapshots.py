@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
     _encryption,
     _objects,
     _snapshot,

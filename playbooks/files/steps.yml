@@ -3,8 +3,8 @@
 # After a change, run `make docs`: each role shows its steps at the top of its tasks/main.yml.
 #
 # run        ROLE/TASKS
-# hosts      a field of the plan, see plugins/plugin_utils/_run/_model.py. These hosts take the step together
-# each       likewise, but one host at a time: see _queue_turns in plugins/plugin_utils/_run/_steps.py
+# hosts      a field of the plan, see plugins/plugin_utils/_plan/_run/_model.py. These hosts take the step together
+# each       likewise, but one host at a time: see _queue_turns in plugins/plugin_utils/_plan/_run/_steps.py
 # once       likewise, but only the first one that has answered, because the step works on the whole cluster
 # needs      a field of the plan that has to be true or filled. unless is the opposite
 # always     the step also runs if the run has postponed hosts, as at the end of its window

@@ -11,13 +11,19 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _access, _inventory_records, _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _lock_directory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
+    _access,
+    _inventory_records,
+    _memory,
+)
 
 NOT_STORED = (
     "No master has recorded this kubeconfig, so the playbook history will not list it. You can still revoke it."

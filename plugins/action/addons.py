@@ -21,14 +21,20 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._ma
     identify,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _journal, _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _apply, _plan, _sequence, _wanted
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN, Addon
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_policies
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _new_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_policies
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import (
+    _apply,
+    _plan,
+    _sequence,
+    _wanted,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN, Addon
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "state": {"type": "str", "choices": ["fetched", "inspected", "present"], "default": "present"},
@@ -179,7 +185,7 @@ class ActionModule(_base.Action):
         if not network:
             return addons
 
-        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._addons import _network_order
+        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _network_order
 
         survey = _run_plan.load().survey
         has_network = survey.has_network and not survey.without_network

@@ -10,11 +10,16 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _applications, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _drain_settings, _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _applications, _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
+    _drain_settings,
+    _expressions,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 
 WAIT_SECONDS = 60
 

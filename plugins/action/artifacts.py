@@ -23,18 +23,15 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File as ObservedFile
 from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _host_action,
-    _journal,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _binaries
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._sources import (
     ArtifactResolver,
     UnresolvedArtifactsError,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _binaries
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _preview
 
 MODULE = "quorate.kubernetes.artifacts"
 

@@ -14,13 +14,18 @@ from typing import Any, ClassVar
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _keys, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _generations
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
+    _encryption,
+    _keys,
+    _snapshot,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive, _authority, _generations
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _remote_state
 
 NO_PASSPHRASE = (
     "The backup is incomplete: it has no CAs and keys, because they are never saved without a passphrase. "

@@ -12,24 +12,23 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _skopeo
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _binaries
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache, _skopeo
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import (
     _archive,
+    _bundle_charts,
+    _bundle_needs,
     _control,
     _options,
     _packages,
-    _standalone,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._archive import BundleFile
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
-    _binaries,
-    _bundle_charts,
-    _bundle_needs,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions._bundle_needs import Need
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle._archive import BundleFile
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle._bundle_needs import Need
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_options.ARGUMENT_SPEC,
@@ -45,7 +44,7 @@ class ActionModule(_base.LocalAction):
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC = ARGUMENT_SPEC
-    ERRORS = (ArtifactError, _standalone.BundleError, _expressions.ExpressionError)
+    ERRORS = (ArtifactError, _bundle_contents.BundleError, _expressions.ExpressionError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         path = os.path.abspath(arguments["path"])
@@ -74,9 +73,9 @@ class ActionModule(_base.LocalAction):
     def _write_archive(self, path: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         topology = _cluster_topology.get_topology(task_vars)
         staging = _run_folder.path("bundle")
-        python = arguments["python"] or _standalone.get_python_version()
-        architecture = arguments["control_architecture"] or _standalone.get_architecture()
-        metadata: _standalone.BundleMetadata = {
+        python = arguments["python"] or _bundle_contents.get_python_version()
+        architecture = arguments["control_architecture"] or _bundle_contents.get_architecture()
+        metadata: _bundle_contents.BundleMetadata = {
             "collection": _control.read_collection_metadata()["version"],
             "python": python,
             "architecture": architecture,
@@ -98,7 +97,7 @@ class ActionModule(_base.LocalAction):
             staging.mkdir(exist_ok=True)
             return {"staging": str(staging)}
 
-        files |= {_standalone.ARTIFACTS + key: file for key, file in self._fetch_artifacts(needs).items()}
+        files |= {_bundle_contents.ARTIFACTS + key: file for key, file in self._fetch_artifacts(needs).items()}
         images = _list_registry_images(needs)
         if self._task.check_mode:
             files |= {name: BundleFile(b"", digest) for name, digest in charts.read_pins().items()}
@@ -133,7 +132,7 @@ class ActionModule(_base.LocalAction):
         return _build_result(plan, report=report)
 
     def _write_if_changed(
-        self, path: str, files: Mapping[str, BundleFile], metadata: _standalone.BundleMetadata
+        self, path: str, files: Mapping[str, BundleFile], metadata: _bundle_contents.BundleMetadata
     ) -> list[str]:
         """Write the archive unless it is up to date, and return the changes."""
         old_manifest = _archive.read_existing_manifest(path)
@@ -195,11 +194,13 @@ def _list_registry_images(needs: Sequence[Need]) -> dict[str, str]:
     return references
 
 
-def _predict_result(path: str, files: Mapping[str, BundleFile], metadata: _standalone.BundleMetadata) -> dict[str, Any]:
+def _predict_result(
+    path: str, files: Mapping[str, BundleFile], metadata: _bundle_contents.BundleMetadata
+) -> dict[str, Any]:
     """Return the result of check mode. What pip, package managers and registries would give counts as unchanged."""
     old_manifest = _archive.read_existing_manifest(path)
     old_digests = old_manifest["files"] if old_manifest else {}
-    predictable_prefixes = (_standalone.ARTIFACTS, _standalone.COLLECTION, _standalone.PROGRAMS)
+    predictable_prefixes = (_bundle_contents.ARTIFACTS, _bundle_contents.COLLECTION, _bundle_contents.PROGRAMS)
     new_digests = {
         name: digest
         for name, digest in old_digests.items()
@@ -231,7 +232,7 @@ def _describe_changes(path: str, before: Mapping[str, str], after: Mapping[str, 
 
 
 def _describe_change(sign: str, name: str) -> str:
-    if name.startswith(_standalone.COLLECTION) or name == _standalone.SCRIPT:
+    if name.startswith(_bundle_contents.COLLECTION) or name == _bundle_contents.SCRIPT:
         return "+ the collection"
     return f"{sign} {os.path.dirname(name)}"
 

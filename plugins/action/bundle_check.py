@@ -11,16 +11,17 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import (
     _archive,
+    _bundle_charts,
+    _bundle_needs,
     _control,
     _options,
     _packages,
-    _standalone,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bundle_charts, _bundle_needs
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_options.ARGUMENT_SPEC,
@@ -34,7 +35,7 @@ class ActionModule(_base.LocalAction):
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC = ARGUMENT_SPEC
-    ERRORS = (ArtifactError, _standalone.BundleError, _expressions.ExpressionError)
+    ERRORS = (ArtifactError, _bundle_contents.BundleError, _expressions.ExpressionError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         path = os.path.abspath(arguments["path"])
@@ -44,7 +45,7 @@ class ActionModule(_base.LocalAction):
                 "or name another one with -e bundle_file=PATH."
             )
         self._display.display(f"bundle: read {path}")
-        manifest, contents = _standalone.verify_bundle(path)
+        manifest, contents = _bundle_contents.verify_bundle(path)
         repositories = _packages.read_repositories(manifest["files"], lambda name: contents.documents[name])
         charts = _bundle_charts.Charts(self._templar, task_vars, progress=self._display.display)
         all_problems = [
@@ -53,7 +54,7 @@ class ActionModule(_base.LocalAction):
         ]
         if problems := list(dict.fromkeys(all_problems)):
             raise _base.Refused(
-                f"The bundle {path} is intact, but does not fit this inventory:{_standalone.format_problems(problems)}"
+                f"The bundle {path} is intact, but does not fit this inventory:{_bundle_contents.format_problems(problems)}"
                 "Write a new one with the playbook bundle, this inventory and this collection."
             )
         report = [
@@ -68,7 +69,7 @@ class ActionModule(_base.LocalAction):
 
     def _find_problems(
         self,
-        manifest: _standalone.Manifest,
+        manifest: _bundle_contents.Manifest,
         repositories: Sequence[_packages.PackageRepository],
         arguments: Mapping[str, Any],
         task_vars: Mapping[str, Any],
@@ -90,7 +91,7 @@ class ActionModule(_base.LocalAction):
 def _find_artifact_problems(files: Mapping[str, str], needs: Sequence[_bundle_needs.Need]) -> Iterator[str]:
     for need in needs:
         lock_file = _cache.ChecksumFile(need.settings["lock_file"] or "", _cache.ArtifactCache(need.settings["cache"]))
-        pins = {_standalone.ARTIFACTS + key: digest for key, digest in lock_file.read().items()}
+        pins = {_bundle_contents.ARTIFACTS + key: digest for key, digest in lock_file.read().items()}
         for name in need.names():
             if name not in files:
                 yield f"it lacks {name}"
@@ -99,7 +100,7 @@ def _find_artifact_problems(files: Mapping[str, str], needs: Sequence[_bundle_ne
 
 
 def _find_chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts) -> Iterator[str]:
-    if charts and f"{_standalone.PROGRAMS}helm" not in files:
+    if charts and f"{_bundle_contents.PROGRAMS}helm" not in files:
         yield "it lacks helm for the control node"
     for name, pin in charts.read_pins().items():
         if name not in files:
@@ -109,20 +110,20 @@ def _find_chart_problems(files: Mapping[str, str], charts: _bundle_charts.Charts
 
 
 def _find_control_node_problems(
-    manifest: _standalone.Manifest, arguments: Mapping[str, Any], *, needs_rclone: bool
+    manifest: _bundle_contents.Manifest, arguments: Mapping[str, Any], *, needs_rclone: bool
 ) -> Iterator[str]:
     files = manifest["files"]
     bundled_for = {"python": manifest["python"], "control_architecture": manifest["architecture"]}
     for option, value in bundled_for.items():
         if arguments[option] not in ("", value):
             yield f"its Python packages are for {value}, but bundle_{option} is {arguments[option]}"
-    if not any(name.startswith(f"{_standalone.WHEELS}ansible_core-") for name in files):
+    if not any(name.startswith(f"{_bundle_contents.WHEELS}ansible_core-") for name in files):
         yield "it lacks ansible-core"
     binaries = [os.path.basename(path) for path in arguments["programs"]]
     if needs_rclone:
         binaries.append("rclone")
     for name in binaries:
-        if _standalone.PROGRAMS + name not in files:
+        if _bundle_contents.PROGRAMS + name not in files:
             yield f"it lacks {name} for the control node"
     # Another collection may need other files.
     running_collection = _control.list_collection_files(private=[])

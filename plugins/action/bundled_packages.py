@@ -24,9 +24,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._packages impor
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.modules.bundled_packages import ARGUMENT_SPEC
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _package_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _packages
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle._unpacked import UnpackedBundle
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._unpacked_bundle import (
+    UnpackedBundle,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _packages
 
 MODULE = "quorate.kubernetes.bundled_packages"
 

@@ -15,17 +15,18 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File, Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans, _certificate_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans, _certificate_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _preview
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _authority,
     _foreign_certificates,
     _plan,
-    _x509,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _preview
 
 MODULE = "quorate.kubernetes.certificates"
 

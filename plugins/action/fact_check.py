@@ -11,11 +11,11 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _shadowing_facts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _shadowing_facts
 
 REPLACED = "a fact that only the collection may set was replaced (host_observation or pki_authorities)"
 REMEDY = "Find the task of the hook that brings this fact: if a module returned it, the host may be compromised"

@@ -17,9 +17,12 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_policies
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import (
     _access,
     _apply,
     _crds,
@@ -31,15 +34,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import 
     _source,
     _values,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._cluster import ReleaseClient
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._mask import SecretMask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts._row import ChartError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _object_diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_policies
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._cluster import ReleaseClient
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._mask import SecretMask
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import ChartError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _object_diff
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "after_changes": {"type": "bool", "default": False},

@@ -11,13 +11,15 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action, _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values, _trusted_cas
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation, _observation_options
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _new_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe import _observation_options
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _fitness
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values, _trusted_cas
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
 
 
 def _compute_clock_skew(host_clock: float, *, sent_at: float, received_at: float) -> float:

@@ -9,14 +9,17 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
     _key_import,
     _reading,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _workspace, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _workspace
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "allow_workspace": {"type": "bool", "default": False},

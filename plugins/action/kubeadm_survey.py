@@ -12,9 +12,10 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
     _comparison,
     _directory,
     _frozen_settings,
@@ -25,14 +26,14 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._surv
     _report,
     _user_inventory,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption._survey._model import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
     ManualSetting,
     Proposal,
     Refusal,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _value_reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _value_reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
 
 DIGESTS_FILE = _templates.ROLES / "artifacts/files/digests.txt"
 

@@ -13,11 +13,13 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _kubeconfig, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _kubeconfig
 
 AUTHORITY = "kubernetes"
 OTHER_CLUSTER = (

@@ -10,10 +10,12 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _maintenance, _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _inventory_records
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion, _maintenance
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _inventory_records
 
 
 class ActionModule(_base.LocalAction):

@@ -18,14 +18,18 @@ from ansible.utils.display import Display
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import MAX_SHOWN_PROBLEMS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _text_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _object_diff, _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests._model import Manifest, ManifestSource
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _object_diff, _reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import (
+    Manifest,
+    ManifestSource,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 
 CONTROL_NODE_OPTIONS = ("files", "objects", "relative_to", "templates", "text")
 """The options that only the control node reads."""

@@ -16,25 +16,30 @@ from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _jinja
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import (
     _bans,
     _component_definitions,
     _placeholders,
-    _pool_definitions,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _tokens
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _pool_revision, _program
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import (
+    _objects,
+    _pool_definitions,
+    _pool_revision,
+    _program,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _tokens
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
     _expressions,
     _pool_settings,
     _templates,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "certificate_days": {"type": "int", "default": 7},

@@ -11,10 +11,10 @@ from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _snapshot_origin
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _backups, _snapshot_origin
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _snapshots
 
 
 class ActionModule(_base.LocalAction):

@@ -9,14 +9,13 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _removal_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _removal_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 
 
 class ActionModule(_base.LocalAction):

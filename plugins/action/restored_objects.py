@@ -22,10 +22,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import MAX_SHOWN_PROBLEMS, strip_unprintable
 from ansible_collections.quorate.kubernetes.plugins.modules.restored_objects import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _arguments, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import _batches, _directory, _plan, _steps
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._objects import (
+    _batches,
+    _directory,
+    _plan,
+    _steps,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 
 MODULE = "quorate.kubernetes.restored_objects"
 MAX_PLANS = 10

@@ -13,10 +13,11 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _archive,
     _authority,
     _authority_apply,
@@ -28,9 +29,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
     _rotation_progress,
     _rotation_repair,
     _workspace,
-    _x509,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
 
 END = "end"
 ARGUMENT_SPEC: dict[str, Any] = {

@@ -15,19 +15,18 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections import _paths
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addresses, _identity, _maintenance
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _network_policies
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan, _runtime_rebuild
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _paths
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_policies
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan, _runtime_rebuild
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import (
     _decide,
     _host_plans,
+    _identical_workers,
     _maintenance_guards,
     _maintenance_plan,
     _model,
@@ -37,6 +36,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import (
     _steps,
     _upgrade_scope,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import (
+    _addresses,
+    _identity,
+    _maintenance,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _inventory_records, _memory
 
 MAX_SHOWN_ADDRESSES = 10
 
@@ -167,7 +172,7 @@ class Planner:
         candidates = set(plan.cluster.only_workers).difference(plan.survey.other_version, plan.survey.renew_pods)
         candidates.difference_update(plan.survey.rebuild_runtime, plan.survey.canaries)
         workers = [name for name in plan.survey.nodes_to_compare if name in candidates]
-        unchanged = _alike.find_unchanged(self._action, self._task_vars, hosts=workers)
+        unchanged = _identical_workers.find_unchanged(self._action, self._task_vars, hosts=workers)
         return dataclasses.replace(plan, survey=_decide.without_unchanged(plan.survey, unchanged))
 
     def skip_unchanged_hosts(self, plan: _model.Plan) -> _model.Plan:

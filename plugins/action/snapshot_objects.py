@@ -17,30 +17,27 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flag
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, RestoreError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _cluster_topology, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _host_action,
-    _run_folder,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _unit_arguments, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _artifact_settings, _binaries
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
     _backups,
     _encryption,
     _progress,
     _snapshot,
     _snapshot_files,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _artifact_settings, _binaries
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _unit_arguments
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._objects import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._objects import (
     _batches,
     _directory,
     _selection,
     _values,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _uploads
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _value_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _value_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _uploads
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_backups.ARGUMENT_SPEC,

@@ -17,22 +17,18 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flag
 from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import get_field
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _contact
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import (
     _ansible,
-    _cluster_topology,
     _git,
     _inventory_sources,
     _local,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _contact
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _rotation, _rotation_repair
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _plan as _pki_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _timers
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _pool_settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _hardening,
     _page,
     _parse,
@@ -41,9 +37,20 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import 
     _text,
     _unfinished_runs,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import _model as _status_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._report_types import StatusReport
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status._terms import BROKEN, HEALTHY, WARNING
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _model as _status_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._report_types import StatusReport
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import BROKEN, HEALTHY, WARNING
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
+    _expressions,
+    _pool_settings,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+    _authority,
+    _rotation,
+    _rotation_repair,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _plan as _pki_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _inventory_records, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "backup_days": {"type": "int", "default": 7},
@@ -160,7 +167,7 @@ def _judge_kubeadm_files(
     if not any(results.values()):
         return {}
     # Only adopted clusters load it.
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._adoption import _kubeadm_files
+    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption import _kubeadm_files
 
     reports = {name: _kubeadm_files.parse_report(result) for name, result in results.items() if result}
     return {name: sorted(set(_kubeadm_files.find_warnings(report, store, now=now))) for name, report in reports.items()}

@@ -9,12 +9,16 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _cluster_topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _run_plan, _upgrade_scope
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _drain_settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _apis
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import (
+    _host_plans,
+    _run_plan,
+    _upgrade_scope,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _apis
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _drain_settings
 
 DRAIN_VARIABLES = {"force": "workers_drain_unmanaged", "delete_emptydir_data": "workers_drain_emptydir"}
 

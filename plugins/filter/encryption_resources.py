@@ -32,7 +32,7 @@ options:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
 
 EVERYTHING = "*.*"
 

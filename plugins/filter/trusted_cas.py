@@ -26,7 +26,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.filter.as_declared import as_declared
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _trusted_cas
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _trusted_cas
 
 
 def trusted_cas(_input: Any) -> dict[str, str]:

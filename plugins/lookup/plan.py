@@ -17,7 +17,7 @@ description:
   - The field C(has_waited) is true if the run has waited for another one, and has to take the run lock again.
   - The field C(contact_report) has the lines that say why the run cannot log in to some hosts, and what helps.
   - The field C(run.earlier_hosts) has the hosts that come before this one, where a step or a play takes one after the other.
-  - C(plugins/plugin_utils/_run/_model.py) describes the other fields.
+  - C(plugins/plugin_utils/_plan/_run/_model.py) describes the other fields.
 extends_documentation_fragment:
   - quorate.kubernetes._internal.lookup
 options:
@@ -35,10 +35,10 @@ from typing import Any, Optional
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _contact
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan, _steps
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan, _steps
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
 
 FROM_THE_BEGINNING = (
     "Nothing was changed, because --start-at-task leaves out the tasks that check the cluster and plan the run. Run the playbook from its beginning: it "

@@ -136,7 +136,7 @@ LIST_SECONDS = 30
 
 
 def build_report(question: Question) -> dict[str, Any]:
-    """Report the host's peers, certificates and versions. C(plugin_utils/_witness/_host_report.py) reads the result.
+    """Report the host's peers, certificates and versions. C(plugin_utils/_state/_witness/_host_report.py) reads the result.
 
     Of files with secrets, the answer has only digests and the names of keys.
     """

@@ -14,7 +14,11 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+    _authority,
+    _authority_apply,
+    _rotation,
+)
 from tests import snapshots
 from tests.bench.commits import COLLECTION, ROOT, export_commit, read_cpu_seconds
 

@@ -27,8 +27,13 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, utils
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _pool_secrets, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
+    _encryption,
+    _objects,
+    _snapshot,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _pool_secrets
 from tests import certificates, stored_snapshots
 
 from .api import Api

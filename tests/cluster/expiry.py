@@ -10,7 +10,7 @@ from pathlib import Path
 from cryptography import x509
 from testinfra.host import Host
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 from tests import certificates
 
 from .hosts import run_command, run_parallel

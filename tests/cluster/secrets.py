@@ -13,7 +13,8 @@ from pathlib import Path
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from testinfra.host import Host
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _snapshot_keys, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _snapshot_keys
 
 from . import ssh
 from .api import decode_field, load_kubeconfig

@@ -16,12 +16,12 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import (
     _pin_plan,
-    _pins,
     _signatures,
     _upstream,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
 from lab import official
 
 LIST = official.DIGESTS

@@ -22,14 +22,15 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import (
     _pin_plan,
-    _pins,
     _registry,
     _sources,
     _upstream,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _addon_table, _further_images
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _addon_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _further_images
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
 from tests.gate import digests
 
 ADDON_DEFAULTS = Path(__file__).resolve().parents[2] / "roles/addons/defaults/main.yml"

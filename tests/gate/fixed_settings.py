@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
-from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
+from tests.unit.plugins.plugin_utils._settings.test_topology import fact
 
 HEADING = "| Setting | Fixed in |"
 

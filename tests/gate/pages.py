@@ -28,7 +28,7 @@ from typing import Any
 import yaml
 
 from plugins.module_utils import _component_table, _reservations
-from plugins.plugin_utils._inventory import _size_table
+from plugins.plugin_utils._settings import _size_table
 from tests.cluster import cis
 from tests.gate import (
     changelog,
@@ -113,7 +113,9 @@ def shown_defaults(role: Path) -> dict[str, Any]:
     """The defaults that a new cluster gets. The role has the pod network of clusters without a record of it."""
     return {
         **defaults_of(role),
-        "cluster_pod_network": constant(ROOT / "plugins/plugin_utils/_inventory/_scale.py", "WIDE_POD_NETWORK"),
+        "cluster_pod_network": constant(
+            ROOT / "plugins/plugin_utils/_settings/_sizes/_initial_defaults.py", "WIDE_POD_NETWORK"
+        ),
     }
 
 
@@ -292,7 +294,7 @@ STATUS_CHECKS = "| Check | Question | Remedy |"
 
 def with_status_checks(text: str) -> str:
     """Update the table of the checks of the playbook status."""
-    source = ast.parse((ROOT / "plugins/plugin_utils/_status/_checks.py").read_text(encoding="utf-8"))
+    source = ast.parse((ROOT / "plugins/plugin_utils/_report/_status/_checks.py").read_text(encoding="utf-8"))
     entries = [
         node.args for node in ast.walk(source) if isinstance(node, ast.Call) and getattr(node.func, "id", "") == "Check"
     ]

@@ -14,7 +14,7 @@ import sys
 from collections.abc import Collection, Mapping
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _pool_revision, _program
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _pool_revision, _program
 from tests.gate import code_digest
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -12,9 +12,9 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _steps
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _standalone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _steps
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
 
 ROOT = Path(__file__).resolve().parents[2]
 ROLES = ROOT / "roles"

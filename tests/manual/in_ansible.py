@@ -85,7 +85,7 @@ def inventory(sources: list[str], extra_vars: list[str], playbook: str = "site")
 
 
 def manifest(path: str) -> dict[str, Any]:
-    reader = ours("_manifests._reader")
+    reader = ours("_settings._manifests._reader")
     reading = reader.read(reader.ManifestInput(files=[path], directory=os.getcwd()))
     return {"problems": [*(f"{problem.place}: {problem.what}" for problem in reading.problems), *reading.warnings]}
 
@@ -111,13 +111,13 @@ def pools(path: str) -> dict[str, Any]:
 
 def stay_offline() -> None:
     """The settings of the backup storage are checked, but the storage of an example is never contacted."""
-    ours("_remote._state").State.fetch = lambda _state: ([], [])
-    remote = ours("_remote._client").BackupStorage
+    ours("_state._remote._state").State.fetch = lambda _state: ([], [])
+    remote = ours("_state._remote._client").BackupStorage
     del remote._run
     remote.list_member_files = lambda _remote: {}
     if not shutil.which("rclone"):
         remote.validate = lambda _remote: ([], [])
-        ours("_remote._uploads").check_settings = lambda _settings, _remote: []
+        ours("_state._remote._uploads").check_settings = lambda _settings, _remote: []
 
 
 def main() -> None:

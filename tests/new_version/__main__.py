@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _web
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _web
 from lab import golang, official, paths, platform
 from lab.binaries import Builder
 from lab.process import LabError

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _apis
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _apis
 
 
 def list_kinds(discovery: Mapping[str, Any]) -> dict[str, list[str]]:

@@ -13,8 +13,8 @@ from pathlib import Path
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._versions import parse_minor
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _schema
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _schema
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import parse_minor
 from lab import golang, paths, programs
 from lab.process import LabError, run
 from lab.versions import LOCKS, minor

@@ -14,6 +14,9 @@ SLOW = {
     "callback",
     "_pki",
     "_witness",
+    "test_key_encryption.py",
+    "test_vault.py",
+    "test_x509.py",
     "test_ansible.py",
     "test_program.py",
 }

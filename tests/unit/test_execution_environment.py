@@ -23,12 +23,12 @@ PACKAGES = {
 }
 # The programs of the files that compute a command.
 COMPUTED = {
-    "_pki/_external_signer.py": (),  # that of the user
+    "_state/_pki/_external_signer.py": (),  # that of the user
     "_action/_ssh_login.py": ("ssh", "ssh-add", "ssh-keygen"),
-    "_charts/_helm.py": ("helm",),
-    "_bundle/_control.py": ("pip3",),
-    "_bundle/_standalone.py": (),  # Python, and what it has installed
-    "_artifacts/_signatures.py": ("cosign", "gpgv"),
+    "_operations/_charts/_helm.py": ("helm",),
+    "_operations/_bundle/_control.py": ("pip3",),
+    "_common/_formats/_bundle_contents.py": (),  # Python, and what it has installed
+    "_define/_artifacts/_signatures.py": ("cosign", "gpgv"),
 }
 
 

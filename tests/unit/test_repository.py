@@ -18,9 +18,10 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.doc_fragments import _attributes
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _network, _variable_rules
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _variable_rules
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _revision
 from tests.gate.pages import INTERNAL, document
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -11,7 +11,11 @@ from pathlib import Path
 import pytest
 from testinfra.host import Host
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+    _authority,
+    _authority_apply,
+    _rotation,
+)
 from tests.cluster.etcd import cluster_id, member_ids
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, environment, run_playbook

@@ -18,7 +18,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model, _request
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._authority import AuthorityStore
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._authority import AuthorityStore
 from lab import helm, paths, platform
 from lab.cloud import Cloud
 from lab.podman import Lab

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the format of definition.json, which tells the agents of a pool what to install.
 
-C(PoolRenderer) in plugin_utils/_definitions writes it on the control node.
+C(PoolRenderer) in plugin_utils/_define writes it on the control node.
 """
 
 from __future__ import annotations

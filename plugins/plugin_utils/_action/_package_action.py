@@ -11,7 +11,8 @@ from typing import Any
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import HostError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _executions, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _executions
 
 MODULE = "quorate.kubernetes.package_locks_info"
 TIMEOUT_VARIABLE = "node_package_lock_timeout"

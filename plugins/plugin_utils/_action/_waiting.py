@@ -9,7 +9,7 @@ import time
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 
 
 def _merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:

@@ -14,7 +14,7 @@ import re
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _units
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
 
 UNIT_DIRECTORY = "/etc/systemd/system"
 

@@ -11,8 +11,8 @@ from collections.abc import Collection, Sequence
 from typing import Any
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run._window import Turn
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._run_report import format_duration
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run._window import Turn
 
 SHOWN_HOSTS = 20
 

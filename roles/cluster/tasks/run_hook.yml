@@ -1,5 +1,5 @@
 ---
-# The modules of a hook can return any fact of a compromised host. See plugins/plugin_utils/_settings/_shadowing_facts.py.
+# The modules of a hook can return any fact of a compromised host. See plugins/plugin_utils/_settings/_variables/_shadowing_facts.py.
 - name: Note the facts before the hook
   quorate.kubernetes.fact_check:
   # It reads all hosts.

@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _object_record,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _objects
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption, _objects
 from tests import snapshots
 from tests.bench.played.etcd import EVENTS, OBJECTS, Member, Store
 from tests.bench.played.machine import CHECK, Failure

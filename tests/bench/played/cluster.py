@@ -19,7 +19,8 @@ from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 from tests.bench.played.host import Host
 from tests.bench.played.machine import CHECK, KEY
 from tests.bench.played.server import serve

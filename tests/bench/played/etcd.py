@@ -23,7 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
     _snapshot_plan,
 )
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_access, etcd_member, etcd_quorum, etcd_version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption, _snapshot
 from tests import snapshots
 from tests.bench.played.machine import CHECK, Failure, Machine
 

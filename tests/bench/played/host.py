@@ -25,7 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _m
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
 from tests import observations
 from tests.bench.played import connections, witness
 from tests.bench.played.api import API_SERVER, Server

@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _timer_plan,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
 from tests import claims
 
 # All played hosts share a key, which protects nothing.

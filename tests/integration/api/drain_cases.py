@@ -12,7 +12,9 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._replicas import RELEASED
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._expressions import load_role_defaults
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._expressions import (
+    load_role_defaults,
+)
 
 from . import harness
 from .shop import CONTAINERS, Shop, is_cordoned, open_shop

@@ -28,8 +28,8 @@ from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorate.kubernetes.lab import paths as lab_paths
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 from lab.versions import NEWEST
 from tests import certificates
 from tests.cluster.api import Api

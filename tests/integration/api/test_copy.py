@@ -8,8 +8,8 @@ import json
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _owner
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive, _owner
 
 from . import harness
 from .test_restore import entry_of, etcd, make_pki, prepare, secret, start, stored

@@ -14,14 +14,18 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
     _encryption,
     _objects,
     _secretbox,
     _snapshot,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+    _archive,
+    _authority,
+    _authority_apply,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _state
 
 from . import harness
 

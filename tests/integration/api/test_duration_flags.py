@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _program_settings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _program_settings
 
 from . import harness
 

@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
 
 from . import harness
 

@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
 from tests.integration.smoke.test_coredns import unpack
-from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
+from tests.unit.plugins.plugin_utils._settings.test_topology import fact
 
 from . import harness
 

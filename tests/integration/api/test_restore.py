@@ -16,14 +16,18 @@ from ansible_collections.quorate.kubernetes.plugins.filter.encryption_resources 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption, _restore_plan, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
+    _encryption,
+    _restore_plan,
+    _snapshot,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _objects
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _archive,
     _authority,
     _authority_apply,
     _pool_secrets,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects
 from tests.integration.smoke.test_coredns import unpack
 
 from . import harness

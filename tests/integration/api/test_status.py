@@ -33,16 +33,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
     _terminating,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _volume_times
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._status import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _findings,
     _parse,
     _report,
     _text,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _volume_times
 from tests import certificates
 from tests.integration.smoke.test_coredns import unpack
-from tests.unit.plugins.plugin_utils._status import examples
+from tests.unit.plugins.plugin_utils._report._status import examples
 from tests.unit.roles.test_application_addons import rendered
 
 from . import harness

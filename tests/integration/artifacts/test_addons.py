@@ -11,7 +11,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _standalone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
 from lab import official
 from lab.process import LabError
 from tests.cluster import registry
@@ -30,7 +30,7 @@ NEW = {"addons_ingress": True, "cluster_versions": {"gateway_api": "1.6.99", "tr
 # It stands for the action addons, which needs a cluster.
 ACTION = """
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bundle_needs, _crd_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bundle_needs, _crd_files
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
@@ -140,8 +140,8 @@ def test_definitions_from_each_source(servers, checkout, tmp_path):
         (file := tmp_path / name / "artifacts" / KEY).parent.mkdir(parents=True)
         file.write_bytes(content)
         about = dict.fromkeys(("collection", "python", "architecture"), "")
-        manifest = {**about, "format": _standalone.FORMAT, "files": {f"artifacts/{KEY}": sha256(DEFINITIONS)}}
-        (tmp_path / name / _standalone.MANIFEST).write_text(json.dumps(manifest))
+        manifest = {**about, "format": _bundle_contents.FORMAT, "files": {f"artifacts/{KEY}": sha256(DEFINITIONS)}}
+        (tmp_path / name / _bundle_contents.MANIFEST).write_text(json.dumps(manifest))
     servers.files.update({f"{RAW}/mirror/{KEY}": DEFINITIONS, f"{RAW}/changed/{KEY}": b"other"})
     checkout.set(**NEW)
     accepted, mirror = (

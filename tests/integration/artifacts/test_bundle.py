@@ -15,8 +15,9 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _cache, _skopeo
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _control, _standalone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache, _skopeo
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _control
 from tests.cluster.registry import run_empty_registry
 from tests.cluster.upstream import IMAGES, sha256
 from tests.integration.charts.conftest import ControlNode
@@ -42,8 +43,8 @@ def wheels(tmp_path_factory):
     _control.download_wheels(
         folder,
         ansible=metadata.version("ansible-core"),
-        python=_standalone.get_python_version(),
-        architecture=_standalone.get_architecture(),
+        python=_bundle_contents.get_python_version(),
+        architecture=_bundle_contents.get_architecture(),
     )
     return folder
 

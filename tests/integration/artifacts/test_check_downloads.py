@@ -17,7 +17,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
 from lab import official
 from tests import web_server
 from tests.cluster import registry

@@ -17,10 +17,10 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pin_plan, _pins, _upstream
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._run_memory import RequestCache
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts._sources import ArtifactResolver
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _revision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _pin_plan, _upstream
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._run_memory import RequestCache
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._sources import ArtifactResolver
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins, _revision
 from tests import sigstore, web_server
 from tests.cluster import registry
 from tests.cluster.upstream import GITHUB, IMAGES, KUBERNETES, Upstream, archive, sha256

@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import certificates
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply, _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _authority,
     _authority_apply,
     _rotation,

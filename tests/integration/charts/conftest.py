@@ -10,7 +10,7 @@ import uuid
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
 from lab import helm, paths
 from tests.cluster.secrets import TEST_SECRET
 from tests.integration.api import harness

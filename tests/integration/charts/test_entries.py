@@ -27,7 +27,7 @@ CONTAINERS = [{"name": "main", "image": "registry.invalid/main"}]
 PLAN_ACTION = """
 from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):

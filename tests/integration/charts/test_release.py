@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _plan_file
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _summary
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 from tests.cluster.secrets import TEST_SECRET
 from tests.integration.api.harness import wait_for
 

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _unit_arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _unit_arguments
 
 from .harness import HOST_FACTS, Host, Server, components
 

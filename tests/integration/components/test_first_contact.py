@@ -16,7 +16,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _ssh_login
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 from lab import paths
 from tests.cluster.playbook import Run
 from tests.cluster.ssh import ssh_command

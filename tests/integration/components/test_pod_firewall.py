@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _sandbox
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _sandbox
 from tests.cluster.wait import wait_until
 from tests.integration.network.pod_firewall import SCRIPT, render
 

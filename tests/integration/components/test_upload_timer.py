@@ -9,10 +9,13 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _snapshot_keys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _snapshots, _uploads
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import BackupStorage, StorageError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _snapshot_keys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _snapshots, _uploads
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._client import (
+    BackupStorage,
+    StorageError,
+)
 from tests.cluster.registry import ADDRESS as MACHINE
 from tests.cluster.ssh import pipe_file
 from tests.integration.etcd.harness import NEWER, binaries

@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 from tests import observations
 
 ROOT = Path(__file__).resolve().parents[3]

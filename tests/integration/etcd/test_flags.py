@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd._flags import list_flags
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream._flags import list_flags
 
 from .harness import NEWER, OLDER, binaries
 

@@ -16,8 +16,12 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _data_copy
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot, _snapshot_origin, _survivors
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._etcd import _recovery_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
+    _snapshot,
+    _snapshot_origin,
+    _survivors,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _recovery_plan
 from tests.integration.api.harness import start_cluster
 
 from .harness import NEWER, OLDER, Cluster, Host, Writer, binaries, wait_until

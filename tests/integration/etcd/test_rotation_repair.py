@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _authority,
     _authority_apply,
     _rotation,
-    _x509,
 )
 
 from .harness import NEWER, OLDER, Cluster, Host, continuous_writes, wait_until

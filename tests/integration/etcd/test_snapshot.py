@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot
 from tests import snapshots
 
 from .harness import NEWER, OLDER, Cluster, Host, binaries, wait_until

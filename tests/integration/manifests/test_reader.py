@@ -12,7 +12,7 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._manifests import _reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _reader
 from tests.integration.api import harness
 
 from .samples import Samples

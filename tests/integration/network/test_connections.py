@@ -9,9 +9,9 @@ import sys
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.modules.connection_probe import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections import _verdict
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections._answers import Failure
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._connections._paths import Path
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _verdict
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._answers import Failure
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._paths import Path
 from tests.cluster.wait import wait_until
 
 from .harness import CNI, RESERVATIONS, ROOT, Node, Switch, programs

@@ -9,8 +9,8 @@ import jinja2
 import pytest
 
 from tests.cluster.wait import wait_until
-from tests.unit.plugins.plugin_utils._inventory.test_network_checks import DUAL
-from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
+from tests.unit.plugins.plugin_utils._settings._network.test_network_checks import DUAL
+from tests.unit.plugins.plugin_utils._settings.test_topology import fact
 
 from .harness import ROOT, two_nodes
 

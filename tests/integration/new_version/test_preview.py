@@ -10,8 +10,8 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._charts import _kube_version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _apis, _schema
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _kube_version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _apis, _schema
 from lab import helm, paths
 from tests.cluster.secrets import TEST_SECRET
 from tests.integration.api import harness

@@ -11,8 +11,10 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_flag_value
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
+    format_flag_value,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import (
     _partial_settings,
     _schema,
     _validation,

@@ -7,7 +7,11 @@ import shutil
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+    _archive,
+    _authority,
+    _authority_apply,
+)
 from tests.integration.api import harness
 
 from .control_node import PASSPHRASE, ControlNode

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot
 from lab import helm, paths
 from tests.catalog import sources
 from tests.cluster.secrets import TEST_SECRET

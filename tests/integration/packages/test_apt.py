@@ -15,7 +15,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import HostError
 from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _apt
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _packages
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _packages
 from lab import platform
 from tests.cluster.lab_command import ROOT
 from tests.integration.module_process import run_module

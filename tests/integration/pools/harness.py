@@ -14,8 +14,12 @@ import yaml
 from ansible.template import trust_as_template
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _objects, _program
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _objects, _program
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+    _authority,
+    _authority_apply,
+    _pool_secrets,
+)
 from tests.cluster.stolen_token import Machine, Target
 from tests.integration.api import harness
 from tests.templating import templar_with

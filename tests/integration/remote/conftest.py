@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _rclone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _rclone
 from lab import paths, tools
 
 

@@ -10,10 +10,11 @@ from types import SimpleNamespace
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import remote_snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _vault
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._snapshot_keys import SnapshotKeys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _snapshots
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import BackupStorage
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._snapshot_keys import SnapshotKeys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._client import BackupStorage
 from tests import snapshots, stored_snapshots
 from tests.bench.played.cluster import Cluster
 

@@ -8,10 +8,14 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _snapshot, _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _snapshot_keys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _snapshots, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
+    _backups,
+    _snapshot,
+    _snapshot_files,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _snapshot_keys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _snapshots, _state
 from tests import snapshots, stored_snapshots
 from tests.bench.played.cluster import Cluster
 from tests.manual.reader import blocks, replace_all

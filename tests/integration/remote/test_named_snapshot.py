@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import etcd_survivors
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _backups, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client
 from tests import snapshots
 
 OLDER, DAMAGED, LOCAL = (f"2026010{day}T000000Z.db" for day in (1, 2, 3))

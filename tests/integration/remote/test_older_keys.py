@@ -9,10 +9,11 @@ import shutil
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _vault
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import StorageError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._client import StorageError
 from tests import keys
 
 PASSPHRASE = "only a test of passphrases"

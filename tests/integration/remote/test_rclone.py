@@ -9,10 +9,17 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _options, _rclone, _remote_state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import BackupStorage, StorageError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _value_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
+    _expressions,
+    _reader,
+    _value_checks,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _options, _rclone, _remote_state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._client import (
+    BackupStorage,
+    StorageError,
+)
 from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
 from tests.manual.bucket import read_team_policy

@@ -10,12 +10,16 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import LEAVING, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _snapshot_keys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _revision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import StorageError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _reader, _value_checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import LEAVING, Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
+    _expressions,
+    _reader,
+    _value_checks,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive, _snapshot_keys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _revision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _remote_state, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._client import StorageError
 from tests.bench.played.cluster import ROOT, Cluster
 from tests.stored_snapshots import get_name
 

@@ -14,7 +14,8 @@ import textwrap
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive, _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive
 from tests import keys
 from tests.bench.played.cluster import ROOT
 

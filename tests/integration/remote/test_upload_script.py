@@ -14,9 +14,9 @@ import urllib.parse
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.filter.upload_config import upload_config
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki._snapshot_keys import SnapshotKeys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _snapshots, _uploads
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote._client import BackupStorage
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._snapshot_keys import SnapshotKeys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _snapshots, _uploads
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._client import BackupStorage
 from tests.cluster.secrets import TEST_SECRET
 from tests.cluster.ssh import free_port
 from tests.integration.components.harness import ROOT

@@ -8,9 +8,9 @@ import time
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _backups
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _snapshot_keys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _backups
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _snapshot_keys
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client
 from tests import snapshots, stored_snapshots
 from tests.bench.played.cluster import Cluster
 from tests.cluster.secrets import TEST_SECRET

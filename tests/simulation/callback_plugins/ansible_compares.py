@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _alike, _definition_store
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _definition_store
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _host_plans, _identical_workers
 
 
 class CallbackModule(CallbackBase):
@@ -20,8 +20,8 @@ class CallbackModule(CallbackBase):
         # After a renaming, the assignments alone would have no effect, and nobody would notice.
         assert callable(_host_plans.get_differing_parts)
         assert callable(_definition_store.load)
-        assert callable(_alike.find_unchanged)
+        assert callable(_identical_workers.find_unchanged)
         _host_plans.get_differing_parts = lambda *_arguments, **_options: None
         _definition_store.load = lambda *_arguments: None
-        _alike.find_unchanged = lambda *_arguments, **_options: set()
+        _identical_workers.find_unchanged = lambda *_arguments, **_options: set()
         self._display.display("The shortcuts are off.")

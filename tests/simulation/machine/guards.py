@@ -12,16 +12,16 @@ from collections.abc import Iterator
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _generations
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _state_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _generations
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _state_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import (
     _host_findings,
     _key_findings,
     _validation,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
 from tests.simulation.machine.seams import always
 
 

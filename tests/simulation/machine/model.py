@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client
 from tests.simulation.steps import FIRST, WRITE, Setup
 
 START_TIME = 1_767_225_600

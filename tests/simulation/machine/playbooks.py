@@ -25,11 +25,12 @@ from ansible_collections.quorate.kubernetes.plugins.action import (
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pool_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion, _tokens
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files, _inventory_records
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion, _tokens
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _inventory_records
 from tests import snapshots
 from tests.bench.played.machine import KEY
 from tests.simulation.machine.model import ApiServer, Etcd, Host, Identity

@@ -9,13 +9,13 @@ from types import SimpleNamespace
 
 from ansible_collections.quorate.kubernetes.plugins.action import cluster_lock, witness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _expulsion
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _inventory_records, _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _remote_state, _state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _host_report, _pki_summary
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _inventory_records, _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _remote_state, _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _host_report, _pki_summary
 from tests.simulation.machine.model import Cluster, Host, format_passphrase
 from tests.simulation.steps import WRITE, Step
 

@@ -13,22 +13,27 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._backup import _encryption
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _lock_directory, _run_lock
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _lock_directory, _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _archive,
     _generations,
     _passphrases,
     _rotation_progress,
     _rotation_repair,
-    _x509,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory, _scale_record, _version_record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _client, _state_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._witness import _pki_summary
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
+    _memory,
+    _scale_record,
+    _version_record,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _state_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _pki_summary
 from tests.simulation.machine import model
 from tests.simulation.machine.run import Run
 from tests.simulation.steps import WRITE

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
 from tests.cluster import secrets
 
 KEY_TYPES = ("ecdsa-p256", "ecdsa-p384", "rsa-2048")

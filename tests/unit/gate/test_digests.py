@@ -8,7 +8,7 @@ from collections.abc import Mapping
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _pins
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
 from tests.gate import digests
 
 A, B, C = "a" * 64, "b" * 64, "c" * 64

@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _pool_revision, _program
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _pool_revision, _program
 from tests import checkout
 from tests.gate import pool_code
 

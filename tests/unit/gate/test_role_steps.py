@@ -6,7 +6,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _steps
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _steps
 from tests.gate import role_steps
 from tests.gate.role_steps import ROLES, ROOT
 

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.lab import paths
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _git
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files
 
 LAB = Path(paths.__file__).resolve().parent
 WRITTEN = [

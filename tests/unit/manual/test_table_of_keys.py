@@ -11,8 +11,12 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _agent
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials as _pool_credentials
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _standalone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+    _authority,
+    _authority_apply,
+    _rotation,
+)
 from tests.manual import pages
 
 ROOT = pages.ROOT
@@ -124,12 +128,12 @@ def test_each_place_that_creates_keys_has_its_rows() -> None:
         "plugins/module_utils/_pki/_apply.py": "Node components",
         "plugins/module_utils/_pools/_credentials.py": "Pool node",
         "plugins/plugin_utils/_action/_api.py": "A task's API client",
-        "plugins/plugin_utils/_charts/_access.py": "A task's API client",
-        "plugins/plugin_utils/_definitions/_definition_store.py": "Definitions of hosts, in the temporary files of a run",
-        "plugins/plugin_utils/_pki/_authority.py": "A task's API client",
-        "plugins/plugin_utils/_pki/_authority_apply.py": "Kubernetes, etcd and front proxy CAs",
-        "plugins/plugin_utils/_pki/_rotation.py": "Next and former keys",
-        "plugins/plugin_utils/_pki/_x509.py": "Kubernetes, etcd and front proxy CAs",
+        "plugins/plugin_utils/_operations/_charts/_access.py": "A task's API client",
+        "plugins/plugin_utils/_define/_definition_store.py": "Definitions of hosts, in the temporary files of a run",
+        "plugins/plugin_utils/_state/_pki/_authority.py": "A task's API client",
+        "plugins/plugin_utils/_state/_pki/_authority_apply.py": "Kubernetes, etcd and front proxy CAs",
+        "plugins/plugin_utils/_state/_pki/_rotation.py": "Next and former keys",
+        "plugins/plugin_utils/_common/_formats/_x509.py": "Kubernetes, etcd and front proxy CAs",
         "roles/monitoring/tasks/files.yml": "Prometheus",
         "roles/pki/tasks/kubeconfig.yml": "Administrator, break-glass and users",
         "roles/pki/tasks/user.yml": "Administrator, break-glass and users",

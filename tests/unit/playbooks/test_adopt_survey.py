@@ -7,8 +7,8 @@ import sys
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _scale
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._templates import ROLES
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._templates import ROLES
 from tests.kubeadm_answers import (
     BOX_KEYS,
     certificate,
@@ -90,8 +90,8 @@ def test_inventory_of_the_survey_is_accepted_and_no_key_is_logged(run, tmp_path)
     assert '"mask"' not in output
     assert "masters_encryption" not in (tmp_path / "surveyed/group_vars/all/cluster.yml").read_text()
     assert (tmp_path / "surveyed/pki/kubernetes/ca.crt").read_text() == certificate("ca")
-    scale = _scale.parse((tmp_path / "surveyed/pki/scale.json").read_bytes())
-    assert scale == _scale.ScaleRecord(pool_checks=True, dns_port=53)
+    scale = _initial_defaults.parse((tmp_path / "surveyed/pki/scale.json").read_bytes())
+    assert scale == _initial_defaults.ScaleRecord(pool_checks=True, dns_port=53)
 
 
 def test_unreachable_host_fails_the_survey_which_still_reports(run, tmp_path):

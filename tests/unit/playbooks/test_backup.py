@@ -8,7 +8,7 @@ import subprocess
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
 from tests.bench.played.cluster import Cluster
 from tests.manual.reader import blocks
 

@@ -46,9 +46,9 @@ EMPTY_HOST: dict[str, Any] = {
 RECORDING_ACTION = """
 import dataclasses, json, os
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _component_definitions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _templates
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _component_definitions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
 
 
 class ActionModule(ActionBase):

@@ -13,8 +13,8 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 
 ROOT = Path(__file__).resolve().parents[3]
 

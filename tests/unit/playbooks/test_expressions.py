@@ -29,7 +29,7 @@ SHOW_JUDGED = """
 import json, pathlib
 from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _reader
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _reader
 
 
 class ActionModule(ActionBase):

@@ -7,8 +7,8 @@ import subprocess
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._bundle import _archive
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _further_images
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _further_images
 from tests.bench.played.cluster import Cluster
 
 DASHBOARD = "ghcr.io/headlamp-k8s/headlamp:v1"

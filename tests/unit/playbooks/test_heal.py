@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _run_lock
 
 ROOT = Path(__file__).resolve().parents[3]
 RECORD = "e2 replaced by s1 at 2026-11-21T12:00:00Z\n"

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim, _run_lock
 from tests import claims
 from tests.bench.played.cluster import Cluster
 from tests.cluster.wait import wait_until

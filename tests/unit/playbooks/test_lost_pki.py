@@ -7,8 +7,8 @@ import shutil
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _host_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _host_files
 from tests.bench.played.cluster import Cluster
 from tests.company_root import CompanyRoot, openssl
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _maintenance
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _maintenance
 from tests.bench.played.cluster import Cluster, Run
 from tests.bench.played.etcd import EVENTS, OBJECTS
 from tests.cluster.hooks import hook_calls, write_hooks

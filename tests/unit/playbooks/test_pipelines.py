@@ -9,7 +9,7 @@ import shutil
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _vault
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
 from tests import claims
 from tests.bench.played.cluster import ROOT, Cluster
 

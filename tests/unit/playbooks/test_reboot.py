@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 from tests import observations
 from tests.cluster.hooks import hook_calls, write_hooks
 
@@ -53,7 +53,7 @@ import re
 import time
 from pathlib import Path
 from ansible.plugins.connection import ConnectionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _run_lock
 
 FOLDER = Path(__file__).parent
 MODULE = re.compile(r"ansible_collections\\.quorate\\.kubernetes\\.plugins\\.modules\\.(\\w+)|ansible\\.(?:modules|legacy)\\.(\\w+)")

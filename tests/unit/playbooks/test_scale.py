@@ -101,7 +101,7 @@ def test_alike_workers_agree_with_the_tasks_whatever_the_roles_read(cluster, tmp
     checkout.edit(cluster.collection, "roles/workers/vars/main/flags.yml", "cgroupDriver: systemd", NEW_READS)
     checkout.append(
         cluster.collection,
-        "plugins/plugin_utils/_definitions/_alike.py",
+        "plugins/plugin_utils/_plan/_run/_identical_workers.py",
         WITHOUT_ALIKE.format(path=str(tmp_path / "verdict")),
     )
     workers = cluster.groups["workers"]

@@ -14,9 +14,10 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _decide, _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 
 ROOT = Path(__file__).resolve().parents[3]
 HOSTS = ("m1", "m2", "m3")
@@ -51,8 +52,8 @@ class ActionModule(_host_action.HostAction, Connection):
 """
 KEEPS_THE_PLAN = """
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
 
 
 class ActionModule(ActionBase):

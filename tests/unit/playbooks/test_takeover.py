@@ -19,7 +19,7 @@ import pytest
 from cryptography import x509
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _host_observation, _problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pools import _pool_revision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _pool_revision
 from tests.bench.played.cluster import ROOT, Cluster
 from tests.cluster import releases
 from tests.company_root import make_ca

@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model as adoption
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
 from tests.bench.played.cluster import ROOT, Cluster
 from tests.bench.played.host import Host
 

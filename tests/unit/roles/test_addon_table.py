@@ -10,11 +10,11 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CHECKS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _further_images
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._addon_table import BUILT_IN
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._variable_rules import HOST_PATHS
-from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _further_images
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._variable_rules import HOST_PATHS
+from tests.unit.plugins.plugin_utils._settings.test_topology import fact
 from tests.unit.roles.test_addons import ROLES, objects
 
 DEFAULTS = yaml.safe_load((ROLES / "addons/defaults/main.yml").read_text(encoding="utf-8"))

@@ -9,8 +9,8 @@ import subprocess
 import pytest
 import yaml
 
-from tests.unit.plugins.plugin_utils._inventory.test_network_checks import DUAL
-from tests.unit.plugins.plugin_utils._inventory.test_topology import fact
+from tests.unit.plugins.plugin_utils._settings._network.test_network_checks import DUAL
+from tests.unit.plugins.plugin_utils._settings.test_topology import fact
 from tests.unit.roles.test_addons import objects, pod_of
 
 ADDRESSES = {"addons_load_balancer_addresses": ["192.0.2.240-192.0.2.249"]}

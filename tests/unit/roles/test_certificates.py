@@ -16,11 +16,12 @@ from cryptography.hazmat.primitives import hashes, serialization
 
 from ansible_collections.quorate.kubernetes.plugins.action import certificates as action
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 from tests.templating import templar_with
-from tests.unit.plugins.plugin_utils._inventory.test_topology import DEFAULTS, HOST_DEFAULTS
+from tests.unit.plugins.plugin_utils._settings.test_topology import DEFAULTS, HOST_DEFAULTS
 
 ROLE = Path(__file__).resolve().parents[3] / "roles/pki"
 LOOPBACK = {"localhost", "127.0.0.1"}

@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _authorization
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
 
 ROOT = Path(__file__).resolve().parents[3]
 MASTERS = ["m1", "m2", "m3"]
@@ -22,8 +22,8 @@ UNREACHABLE = "/etc/kubernetes/kube-apiserver/unreachable.kubeconfig"
 CHANGE_PLAN = """
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import merge_hash
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
 
 
 class ActionModule(ActionBase):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._expressions import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._expressions import (
     ROLES,
     load_declared_variables,
 )

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _document
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _document
 from tests.self_signed import write_certificate
 
 SCRIPT = Path(__file__).resolve().parents[3] / "roles/monitoring/files/host_metrics.py"

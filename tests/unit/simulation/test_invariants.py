@@ -7,7 +7,7 @@ import json
 import pytest
 from ansible.parsing.vault import VaultLib, VaultSecret
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive
 from tests.simulation import keys, steps, view
 from tests.simulation.invariants import Oracle
 from tests.simulation.view import Host, Outage, Outcome, View

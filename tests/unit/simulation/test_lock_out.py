@@ -6,7 +6,7 @@ import itertools
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _passphrases, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _passphrases, _rotation
 from tests.simulation import steps
 from tests.simulation.machine import search
 from tests.simulation.machine.invariants import FINISHED, KILLED, REFUSED

@@ -9,9 +9,9 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import backup_check
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._remote import _state
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _state
 from tests import keys, snapshots
 
 PASSPHRASE = "only a test of passphrases"

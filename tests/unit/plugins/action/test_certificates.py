@@ -18,7 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.action import certificates a
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply, _observe
 from ansible_collections.quorate.kubernetes.plugins.modules import certificates as module
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply, _plan
 from tests.signing_program import write_program
 
 OWNER, GROUP = getpass.getuser(), grp.getgrgid(os.getgid()).gr_name

@@ -8,9 +8,9 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import cluster_lock
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._lock import _claim, _lock_directory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _new_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim, _lock_directory
 
 HOSTS = ["m1", "w1", "w2"]
 

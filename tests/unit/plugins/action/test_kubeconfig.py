@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.action import kubeconfig
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _authority,
     _authority_apply,
     _plan,

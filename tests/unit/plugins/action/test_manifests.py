@@ -10,7 +10,7 @@ from ansible.template import trust_as_template
 from ansible_collections.quorate.kubernetes.plugins.action import manifests
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _object_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
 
 
 def namespace(name: str) -> str:

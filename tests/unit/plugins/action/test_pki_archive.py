@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 import ansible_collections.quorate.kubernetes.plugins.action.pki_archive as action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _archive
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive
 from tests import keys
 
 COLLECTIONS = Path(action.__file__).parents[5]

@@ -8,8 +8,8 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import plan_file
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
 
 HOSTS = ["m1", "w1"]
 CHANGE = {"kind": "component", "name": "kubelet", "action": "restart"}

@@ -11,15 +11,15 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.action import preflight
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import NODE_SETTINGS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observed._observation_options import SETTINGS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight._model import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._observation_options import SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _checks
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
     ERROR,
     PreflightFacts,
     PreflightFinding,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
 from tests import observations
 
 REQUIREMENTS = {

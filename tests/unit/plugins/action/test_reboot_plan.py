@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import reboot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
 
 KERNEL = "kernel 99.1 was installed after the last boot"
 STATE: Mapping[str, Any] = {"reasons": [], "planned": False, "rebooted": False, "boot": "1"}

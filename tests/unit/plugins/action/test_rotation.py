@@ -12,14 +12,14 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import authorities, rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _authority,
     _authority_apply,
     _rotation,
-    _x509,
 )
 from tests.company_root import CompanyRoot
-from tests.unit.plugins.plugin_utils._pki.hosts import SETTINGS, Hosts
+from tests.unit.plugins.plugin_utils._state._pki.hosts import SETTINGS, Hosts
 
 
 class Cluster:

@@ -12,8 +12,12 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import status
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _units
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _inventory_sources
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _inventory_sources
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+    _authority,
+    _authority_apply,
+    _rotation,
+)
 from tests.observations import NETWORK
 
 TOPOLOGY: dict[str, Any] = {

@@ -17,10 +17,10 @@ import yaml
 
 import ansible_collections.quorate.kubernetes.plugins.action.topology as action
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _empty_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _empty_values
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 
 ROOT = Path(action.__file__).parents[2]  # the collection, below ansible_collections/quorate/kubernetes
 INVENTORIES = Path(__file__).resolve().parents[4] / "inventories"

@@ -7,7 +7,7 @@ import collections
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.filter.unit_arguments import unit_arguments
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._upstream import _repeated_flags, _schema
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _repeated_flags, _schema
 
 
 def list_values(name, value):

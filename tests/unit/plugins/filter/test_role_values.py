@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.filter.host_preparation impo
 from ansible_collections.quorate.kubernetes.plugins.filter.image_archives import image_archives
 from ansible_collections.quorate.kubernetes.plugins.filter.tls_ports import tls_ports
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _ports
 from tests import observations
 
 PODS, HOSTS = "10.244.0.0/16", "192.0.2.0/24"

@@ -6,9 +6,9 @@ import pytest
 from ansible import constants
 
 from ansible_collections.quorate.kubernetes.plugins.lookup import steps
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _host_plans, _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _host_plans, _model, _run_plan
 
 CLEAN = {_host_plans.COMPARISON: {"differing": [], "survey": 1, "phase": _journal.VERIFY}}
 

@@ -6,7 +6,7 @@ import pytest
 from ansible import constants
 
 from ansible_collections.quorate.kubernetes.plugins.lookup import untested_canaries
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
 
 HOSTS = {"W1": {"name": "w1"}, "W2": {"name": "w2"}, "W3": {"name": "w3"}}
 

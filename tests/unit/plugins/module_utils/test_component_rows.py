@@ -11,11 +11,11 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _copies
 from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import COMPONENTS, ComponentRow
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _host_definition
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._expulsion import _expulsion_report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _jinja
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._inventory import _ports
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _jinja
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _host_definition
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _ports
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _templates
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _expulsion_report
 
 each_component = pytest.mark.parametrize("component", COMPONENTS, ids=lambda component: component.name)
 

@@ -14,8 +14,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._component_tabl
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
 from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._preflight import _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _standalone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _upgrade
 
 ROLES = Path(__file__).resolve().parents[4] / "roles"
 TABLE = "plugins/module_utils/_component_table.py"

@@ -11,7 +11,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
 from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _observe
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
 from tests.cluster.secrets import secrets_in_text
 
 KNOWN = 'p@ss/"wörd" 100%'

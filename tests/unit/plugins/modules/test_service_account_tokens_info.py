@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.modules import service_account_tokens_info as module
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._pki import _authority, _authority_apply
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 
 NOT_EXTENDED = {module.EXTEND_EXPIRATION_FLAG: False}
 

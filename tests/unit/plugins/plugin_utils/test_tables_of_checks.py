@@ -38,12 +38,12 @@ def find_unused_checks(sources: dict[Path, str]) -> list[str]:
 
 def test_check_that_its_table_lacks_is_found():
     sources = {
-        Path("_status/_hosts.py"): "def check_disk(): ...\ndef check_time(): ...",
+        Path("_report/_status/_hosts.py"): "def check_disk(): ...\ndef check_time(): ...",
         Path(
-            "_status/_checks.py"
+            "_report/_status/_checks.py"
         ): "from a._status import _hosts, _nodes\nCHECKS = (_hosts.check_disk, _nodes.check_time)",
     }
-    assert find_unused_checks(sources) == ["_status/_hosts.py: check_time"]
+    assert find_unused_checks(sources) == ["_report/_status/_hosts.py: check_time"]
 
 
 def test_each_check_is_used():

@@ -9,7 +9,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _apply, _observe, _plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _platform
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _machine
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._artifacts import _run_memory, _sources
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _run_memory, _sources
 from tests.cluster.upstream import archive, sha256
 from tests.web_server import Handler, Web
 

@@ -6,7 +6,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _data_directories
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _expressions
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
 
 UNIT = "[Service]\nExecStart=/opt/kubelet \\\n  --root-dir=/data/kubelet \\\n  --v=2\n"
 

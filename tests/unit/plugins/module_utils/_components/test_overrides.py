@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _unit_file,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _processes
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats import _toml, _unit_arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _toml, _unit_arguments
 from tests.processes import run_process
 
 SECRET = "correct-horse-battery"

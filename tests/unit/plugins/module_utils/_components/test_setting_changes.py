@@ -8,7 +8,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._se
     describe,
     hide_secrets,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._formats._unit_arguments import format_unit_arguments
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
+    format_unit_arguments,
+)
 
 
 def unit(flags):
@@ -61,6 +63,4 @@ def test_diff_hides_a_secret_on_a_later_line_and_keeps_the_rest(text):
 def test_directive_of_a_drop_in_keeps_its_words():
     path = "/etc/systemd/system/systemd-sysctl.service.d/10-quorate.conf"
     before, after = (f"[Service]\nExecStartPost=systemctl restart {units}\n" for units in ("a", "a b"))
-    assert describe(path, before=before, after=after) == [
-        "ExecStartPost: systemctl restart a -> systemctl restart a b"
-    ]
+    assert describe(path, before=before, after=after) == ["ExecStartPost: systemctl restart a -> systemctl restart a b"]

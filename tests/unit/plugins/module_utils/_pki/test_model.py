@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as c
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._definitions import _standalone
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _standalone
 
 ENTRY: dict[str, Any] = {
     "path": "/etc/etcd/pki/server.crt",

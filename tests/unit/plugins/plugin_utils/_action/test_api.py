@@ -9,7 +9,8 @@ from unittest import mock
 import pytest
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _executions, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _host_action
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _executions
 
 
 @pytest.mark.parametrize(

@@ -8,8 +8,9 @@ import pytest
 from ansible import constants
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _journal, _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _gate
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _new_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _gate
 
 PHASES = (_journal.PREVIEW, _journal.APPLY, _journal.VERIFY)
 OWN = {"kind": "object", "name": "Secret a", "action": "apply", "content": "secret"}

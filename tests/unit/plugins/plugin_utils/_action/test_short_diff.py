@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 from ansible import constants
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal, _new_hosts, _short_diff
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _short_diff
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _new_hosts
 
 HOSTS = {f"m{one}": {"name": f"node{one}", "address": f"192.0.2.{one}", "address_ipv6": ""} for one in (1, 2)}
 TOPOLOGY = {"hosts": HOSTS, "masters": list(HOSTS)}

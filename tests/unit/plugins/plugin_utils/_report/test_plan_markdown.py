@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _plan_file
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _plan_markdown
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._run import _plan_file
 
 HOSTS = [f"w{number:04}" for number in range(2000)]
 

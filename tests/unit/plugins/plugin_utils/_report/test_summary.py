@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._journal import (
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files._journal import (
     CLUSTER,
     CONTROL_NODE,
     Change,

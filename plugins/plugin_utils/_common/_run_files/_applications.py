@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: what the tasks of a run note about applications, for its summary."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+
+READY = "applications/ready"
+"""Those that were ready before the first pod was stopped."""
+_DOWNTIME = "applications/downtime"
+_NOT_READY = "applications/not_ready"
+_PROBLEMS = "applications/problems"
+
+SHOWN = 100
+
+
+def has_ready() -> bool:
+    """Whether the run has noted which applications were ready."""
+    return _run_folder.path(READY).exists()
+
+
+def note_downtime(reasons: Mapping[str, str]) -> None:
+    _run_folder.append(_DOWNTIME, reasons.items())
+
+
+def note_not_ready(lines: Iterable[str]) -> None:
+    _run_folder.append(_NOT_READY, lines)
+
+
+def note_problem(problem: str) -> None:
+    _run_folder.append(_PROBLEMS, [problem])
+
+
+def format_notes(*, is_check: bool) -> list[str]:
+    """Return the lines for the summary."""
+    reasons = dict(_run_folder.read_entries(_DOWNTIME))
+    downtime = [f"{name}: {reason}" for name, reason in reasons.items()]
+    heading = "Applications that would be down:" if is_check else "Applications whose last ready pod was evicted:"
+    not_ready = list(_run_folder.read_entries(_NOT_READY))
+    problems = dict.fromkeys(_run_folder.read_entries(_PROBLEMS))
+    return [
+        *_format_list(heading, downtime),
+        *_format_list("Applications that were ready before the run, and are not now:", not_ready),
+        *(f"The applications could not be checked: {to_one_line(problem)}" for problem in problems),
+    ]
+
+
+def _format_list(heading: str, entries: list[str]) -> list[str]:
+    """The entries may come from any user of the cluster."""
+    if not entries:
+        return []
+    lines = sorted(f"  {to_one_line(entry)}" for entry in entries)
+    if len(lines) > SHOWN:
+        lines[SHOWN:] = [f"  and {len(lines) - SHOWN} more, which the tasks above show with -v"]
+    return [heading, *lines]

@@ -1,0 +1,81 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: which nodes of pools a run changes, and in which order."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _approval_plan, _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Pool
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
+
+NodeSummary = Mapping[str, Any]
+
+
+def get_pool(node: NodeSummary) -> str:
+    return str(node["labels"].get(_model.POOL, ""))
+
+
+def plan(
+    nodes: Iterable[NodeSummary],
+    *,
+    pools: Mapping[str, Pool],
+    revisions: Mapping[str, str],
+    batch: str,
+    tests_canaries: bool = False,
+    new_canaries: bool = False,
+) -> dict[str, Any]:
+    """Compute the result of the filter pool_plan. C(nodes) are those of the module nodes_info."""
+    pool_nodes = [node for node in nodes if get_pool(node)]
+    known = [node for node in pool_nodes if get_pool(node) in pools]
+    outdated = [node for node in known if node["annotations"].get(_model.REVISION) != revisions.get(get_pool(node))]
+
+    # An interrupted or failed run has left these cordoned. They come first, so that no more nodes are out of use.
+    resumed = [node for node in known if node["cordoned_by"] and node["ready"]]
+    to_update = [node for node in outdated if node["ready"] and not node["cordoned_by"]]
+    canaries = [node for node in known if _node_plan.CANARY in node["annotations"]] if tests_canaries else []
+    if new_canaries:
+        canaries = _add_canaries(canaries, candidates=[*resumed, *to_update])
+
+    batches = [[node["name"]] for node in canaries]
+    if names := [node["name"] for node in resumed if node not in canaries]:
+        batches.append(names)
+    for pool in pools:
+        tested = [node["name"] for node in canaries if get_pool(node) == pool]
+        names = [node["name"] for node in to_update if get_pool(node) == pool and node["name"] not in tested]
+        batches += _rollout_plan.split_into_batches([*tested, *names], batch, canaries=tested)[len(tested) :]
+
+    properties = []
+    for node in known:
+        wanted = _approval_plan.build_node_properties(node["name"], _model.Pool(**pools[get_pool(node)]))
+        if not _has_properties(node, wanted):
+            properties.append(wanted)
+    return {
+        "batches": batches,
+        "canaries": [node["name"] for node in canaries],
+        "not_ready": [node["name"] for node in outdated if not node["ready"]],
+        "properties": properties,
+        "without_pool": [node["name"] for node in pool_nodes if get_pool(node) not in pools],
+    }
+
+
+def _add_canaries(canaries: list[NodeSummary], *, candidates: Iterable[NodeSummary]) -> list[NodeSummary]:
+    """Add the first candidate of each pool that has no canary."""
+    chosen = list(canaries)
+    for node in candidates:
+        if all(get_pool(node) != get_pool(canary) for canary in chosen):
+            chosen.append(node)
+    return chosen
+
+
+def _has_properties(node: NodeSummary, wanted: Mapping[str, Any]) -> bool:
+    """Whether a node has the wanted labels and taints."""
+    live = {
+        "metadata": {"labels": node["labels"], "annotations": node["annotations"]},
+        "spec": {"taints": node["taints"]},
+    }
+    return not _node_plan.build_metadata_patch(live, _node_plan.parse_node(wanted))

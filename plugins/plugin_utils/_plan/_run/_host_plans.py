@@ -1,0 +1,252 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: builds the plan of each host from the results of the tasks that compared it."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._node_plan import CORDONED_BY, is_canary
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe import _outdated_pods
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run._model import Survey
+
+# The names under which the tasks register their results.
+ETCD = "etcd_plan"
+EVENTS = "etcd_events_plan"
+OPTIONS = "etcd_options_plan"
+CONTROL_PLANE = "masters_plan"
+NODE = "workers_plan"
+REBOOT = "reboot_plan"
+BINARIES = "__artifacts_result"
+COMPARISON = "__cluster_comparison"
+CERTIFICATES = "__pki_installed"
+
+
+def has_succeeded(result: Any) -> bool:
+    """Whether a registered value is the result of a task that has run and has not failed."""
+    if not isinstance(result, Mapping):
+        return False
+    return not (result.get("skipped") or result.get("failed") or result.get("unreachable"))
+
+
+def get_differing_parts(variables: Mapping[str, Any], *, survey: int, phase: str) -> list[str] | None:
+    """Return what the module compare_host has found on a host. None unless it has run in this phase and survey."""
+    result = variables.get(COMPARISON) or {}
+    is_current = has_succeeded(result) and result.get("survey") == survey and result.get("phase") == phase
+    return list(result["differing"]) if is_current else None
+
+
+def is_unchanged(variables: Mapping[str, Any], *, survey: int, phase: str) -> bool:
+    """Whether the module compare_host has found no difference on a host, in this phase and since this survey."""
+    return get_differing_parts(variables, survey=survey, phase=phase) == []
+
+
+def require_result(host: str, variables: Mapping[str, Any], name: str) -> Mapping[str, Any]:
+    """Return a registered result.
+
+    Raise L(Refused) without it, because a host that was not compared may need changes.
+    """
+    if not has_succeeded(variables.get(name)):
+        raise _base.Refused(
+            f"The run stops, because it cannot plan the changes of {host}: the task that registers {name} has failed "
+            "or has not run there. Correct the errors above, and run the playbook from its beginning."
+        )
+    return variables[name]
+
+
+def build_plan(
+    results: Mapping[str, Mapping[str, Any]], observation: Observation, *, kinds: Collection[str]
+) -> HostPlan:
+    """Build the plan of a host from the results of the comparisons that apply to it."""
+    etcd = results.get(ETCD, {})
+    events_action = results.get(EVENTS, {}).get("action", UNCHANGED)
+    if events_action != UNCHANGED and "etcd_events" not in kinds:
+        events_action = _rollout_plan.REMOVE
+
+    node_actions = results.get(NODE, {}).get("actions") or {}
+    replaces_runtime = bool(_component_table.select_former_runtime(kinds, node_actions))
+    pod_network = observation.get("pod_network")
+    renumbers = to_one_line(pod_network.get("stale", "")) if pod_network and NODE in results else ""
+    if renumbers:
+        network_components = (
+            [] if _component_table.OWN_NETWORK in kinds else _component_table.list_pod_network_components()
+        )
+        # They restart even if they are stopped, because only the play that restarts nodes ends pods.
+        restarts = dict.fromkeys([*network_components, "kubelet"], RESTART)
+        node_actions = {**node_actions, **restarts}
+
+    reboot_reasons = results.get(REBOOT, {}).get("reasons") or ()
+    reboot = observation.get("reboot")
+    return HostPlan(
+        programs=bool(results.get(BINARIES, {}).get("plan")),
+        certificates=bool(results.get(CERTIFICATES, {}).get("plan")),
+        etcd=etcd.get("action", UNCHANGED),
+        events=events_action,
+        snapshot_timer=bool(etcd.get("differing_files")),
+        options=results.get(OPTIONS, {}).get("actions") or {},
+        control_plane=results.get(CONTROL_PLANE, {}).get("actions") or {},
+        node=node_actions,
+        renumbers=renumbers,
+        replaces_runtime=replaces_runtime,
+        cordoned="node" in kinds and _is_cordoned(observation.get("node") or {}),
+        reboot="; ".join(reboot_reasons),
+        boot=get_boot_id(observation) if reboot_reasons else "",
+        rebooted=bool(reboot and reboot.get("rebooted")),
+    )
+
+
+def respect_maintenance(plan: HostPlan, *, is_out: bool) -> HostPlan:
+    """Keep a host that is out for maintenance cordoned. Only the last step of its return uncordons it."""
+    return dataclasses.replace(plan, cordoned=False) if is_out else plan
+
+
+def get_boot_id(observation: Observation) -> str:
+    reboot = observation.get("reboot")
+    return str(reboot.get("boot", "")) if reboot else ""
+
+
+def _is_cordoned(node: Mapping[str, Any]) -> bool:
+    """Whether a run may have left the node cordoned by accident. The module node checks who cordoned it."""
+    if not node or not node["spec"].get("unschedulable") or is_canary(node):
+        return False
+    return CORDONED_BY in (node["metadata"].get("annotations") or {})
+
+
+def select_nodes_to_renew(hostvars: Mapping[str, Any], nodes: Mapping[str, Observation], *, drain: bool) -> list[str]:
+    """Return the nodes that have outdated pods and may be drained."""
+    outdated = [name for name, observation in nodes.items() if observation.get("outdated_pods")]
+    return [name for name in outdated if is_drained(hostvars[name], drain=drain)]
+
+
+def with_new_pods(plan: HostPlan, observation: Observation) -> HostPlan:
+    """Extend the plan of a node so that it replaces its outdated pods.
+
+    The plan stays as it is while kubelet or the container runtime is down, because evicted pods would not end.
+    """
+    needed = {"kubelet", *_component_table.list_role_components("container_runtime")}
+    installed = needed.intersection(observation["components"])
+    if any(plan.node.get(name) == START for name in installed):
+        return plan
+    node_actions = {**plan.node, "kubelet": RESTART}
+    return dataclasses.replace(plan, node=node_actions, outdated_pods=list(_outdated_pods.read_reasons(observation)))
+
+
+def with_drains(
+    topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, drain: bool
+) -> dict[str, HostPlan]:
+    """Add to the plan of each interrupted node whether its settings ask for a drain."""
+    nodes = set(topology["nodes"])
+    updated = dict(plans)
+    for name, plan in plans.items():
+        if name in nodes and plan.interrupts_node:
+            updated[name] = dataclasses.replace(plan, drain=is_drained(hostvars[name], drain=drain))
+    return updated
+
+
+def add_canaries(
+    survey: Survey, topology: Topology, observations: Mapping[str, Observation], *, limit: Collection[str]
+) -> Survey:
+    """Add the canaries that an earlier run has left, and the workers of which only the API can tell that.
+
+    The plan relies on the hosts alone, because the run may have to repair the API first.
+    """
+    empty_hosts = {name for name, observation in observations.items() if not observation["components"]}
+    if empty_hosts.issuperset(topology["in_use"]):
+        # A new cluster has no Nodes. An empty worker of a running cluster can be a canary that was reinstalled.
+        return survey
+    workers = sorted(set(topology["nodes"]).difference(topology["masters"]).intersection(limit))
+    nodes = {name: observation.get("node") for name, observation in observations.items()}
+    canaries = [name for name in workers if is_canary(nodes.get(name) or {})]
+    unknown = [name for name in workers if not nodes.get(name)]
+    answered = [name for name in unknown if name in observations]
+    return dataclasses.replace(
+        survey, canaries=canaries, maybe_canaries=canaries + unknown, workers_without_node=answered
+    )
+
+
+def choose_canary(topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan]) -> list[str]:
+    """Return the first worker that restarts and has C(upgrade_canary), if there is one."""
+    for name in sorted(plans):
+        is_candidate = name not in topology["masters"] and plans[name].interrupts_node
+        if is_candidate and boolean(hostvars[name].get("upgrade_canary", False)):
+            return [name]
+    return []
+
+
+def is_drained(variables: Mapping[str, Any], *, drain: bool) -> bool:
+    """Whether the settings of a node ask to drain it before it is restarted.
+
+    Args:
+        variables: variables of its host.
+        drain: whether the playbook drains nodes. C(upgrade_drain) of a host can turn that off.
+    """
+    if drain:
+        return boolean(variables.get("upgrade_drain", True))
+    return boolean(variables.get("workers_drain", False))
+
+
+def order_steps(
+    topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, returning: Collection[str]
+) -> list[_rollout_plan.RolloutStep]:
+    """Put the plans into the order of a rollout. It depends on the leaders, if etcd and the API have named them."""
+    masters = topology["masters"]
+    observations = collect_observations([*plans, *masters, *topology["etcd"]], hostvars, run=topology["run"])
+    workers = [name for name in sorted(plans) if name not in masters and plans[name].interrupts_node]
+    etcd_info = _observation.find_registered(hostvars, observations, "etcd_cluster", key="leader")
+    cluster = _rollout_plan.RolloutContext(
+        masters=masters,
+        members=topology["etcd"],
+        returning=frozenset(returning),
+        leader=etcd_info.get("leader"),
+        leaders=_find_controller_leaders(masters, hostvars, observations),
+        down={*_find_inactive_components(observations), *_find_unready_api_servers(hostvars, observations)},
+        batch=_rollout_plan.read_batch_size([hostvars[name] for name in workers]),
+    )
+    return _rollout_plan.plan_steps(plans, cluster)
+
+
+def collect_observations(hosts: Sequence[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Observation]:
+    """Return the observations of those of the hosts that this run has observed."""
+    observations = _observation.get_for_hosts(hosts, hostvars, run=run)
+    return {name: observation for name, observation in observations.items() if observation}
+
+
+def _find_controller_leaders(
+    masters: Collection[str], hostvars: Mapping[str, Any], observations: Mapping[str, Observation]
+) -> dict[str, str]:
+    """Return the master that leads each controller. The API knows it by its hostname, and not by its inventory name."""
+    by_hostname = {observations[name]["platform"]["hostname"]: name for name in observations if name in masters}
+    cluster_info = _observation.find_registered(hostvars, observations, "upgrade_cluster", key="leaders")
+    if not cluster_info:
+        cluster_info = _observation.find_registered(hostvars, observations, "masters_cluster", key="leaders")
+    leaders = cluster_info.get("leaders") or {}
+    return {controller: by_hostname.get(hostname, hostname) for controller, hostname in leaders.items()}
+
+
+def _find_unready_api_servers(hostvars: Mapping[str, Any], hosts: Collection[str]) -> list[tuple[str, str]]:
+    """The run has asked them only if versions change, such as in the rollback of a trial."""
+    servers = _observation.find_registered(hostvars, hosts, "upgrade_cluster", key="servers").get("servers", {})
+    return [(name, _rollout_plan.API_SERVER) for name, server in servers.items() if server["cause"]]
+
+
+def _find_inactive_components(observations: Mapping[str, Observation]) -> set[tuple[str, str]]:
+    inactive = set()
+    for host, observation in observations.items():
+        for name, component in observation["components"].items():
+            if component.get("unit", {}).get("active") != "active":
+                inactive.add((host, name))
+    return inactive

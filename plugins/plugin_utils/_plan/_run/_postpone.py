@@ -1,0 +1,99 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: decides what a run leaves to a later one.
+
+That is the rest of a run whose window has ended, and the rest of an upgrade that the playbook remove comes upon.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Mapping, Sequence
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _model
+
+NODE_STAGES = (_rollout_plan.RESTART_NODES, _rollout_plan.REBOOT_HOSTS)
+MASTER_LABEL = "node-role.kubernetes.io/control-plane"
+
+
+def list_control_plane_hosts(plan: _model.Plan) -> list[str]:
+    """Return the hosts on which the run interrupts etcd or the control plane.
+
+    They are begun together, because each component goes through all of them before the next one.
+    """
+    return list(dict.fromkeys(step["host"] for step in plan.order.steps if step["stage"] not in NODE_STAGES))
+
+
+def postpone_all(plan: _model.Plan) -> _model.Plan:
+    """Leave out all changes. Not even a new node may start, because it could be newer than the API servers."""
+    return dataclasses.replace(
+        plan,
+        postponed=_model.Postponed(hosts=list(plan.changes.hosts), batches=_count_batches(plan, plan.changes.hosts)),
+        connections=_model.Connections(),
+        changes=_model.Changes(),
+        order=_model.Order(),
+    )
+
+
+def postpone_nodes(plan: _model.Plan, batch: Collection[str]) -> _model.Plan:
+    """Leave out a batch of the inventory and all later ones, unless the run has begun one of their hosts."""
+    queue = list(plan.order.node_steps)
+    remaining = queue[min(queue.index(name) for name in batch) :]
+    if set(remaining).intersection(list_control_plane_hosts(plan)):
+        return plan
+    postponed = _model.Postponed(hosts=remaining, batches=_count_batches(plan, remaining))
+    verify = [name for name in plan.changes.verify if name not in set(remaining)]
+    return dataclasses.replace(plan, postponed=postponed, changes=dataclasses.replace(plan.changes, verify=verify))
+
+
+def postpone_pool_nodes(plan: _model.Plan, batch: Sequence[str]) -> _model.Plan:
+    """Leave out one more batch of a pool. The plan does not know the later ones."""
+    postponed = _model.Postponed(hosts=[*plan.postponed.hosts, *batch], batches=plan.postponed.batches + 1)
+    return dataclasses.replace(plan, postponed=postponed)
+
+
+def _count_batches(plan: _model.Plan, hosts: Collection[str]) -> int:
+    steps = plan.order.node_steps
+    return len({steps[name]["batch"] for name in hosts if name in steps})
+
+
+def postpone_upgrade(
+    plan: _model.Plan, topology: Topology, *, nodes: Sequence[Mapping[str, Any]], leaving: Collection[str]
+) -> _model.Plan:
+    """Let the playbook remove change no other host, if only workers leave and an upgrade is unfinished.
+
+    It would upgrade these hosts without a drain. No host that stays depends on a worker.
+
+    Args:
+        plan: the plan so far.
+        topology: has the wanted versions, and those that the last upgrade has recorded.
+        nodes: as the module nodes_info returns them.
+        leaving: the names of the nodes that are deleted.
+    """
+    leaving_kinds = {kind for host in topology["leaving"].values() for kind in host["kinds"]}
+    # The inventory may no longer have a master that leaves.
+    has_master = any(MASTER_LABEL in node["labels"] for node in nodes if node["name"] in leaving)
+    if has_master or leaving_kinds & {"master", "etcd"} or not _are_versions_recorded(topology):
+        return plan
+    pool_nodes = [node for node in nodes if POOL in node["labels"] and node["ready"] and node["name"] not in leaving]
+    version = topology["versions"]["kubernetes"]
+    hosts = [*plan.survey.other_version]
+    hosts.extend(node["name"] for node in pool_nodes if node["version"].removeprefix("v") != version)
+    if not hosts:
+        return plan
+    survey = _decide.without_unchanged(plan.survey, set(plan.survey.hosts))
+    return dataclasses.replace(
+        plan, postponed=_model.Postponed(hosts=hosts), survey=dataclasses.replace(survey, other_version=[])
+    )
+
+
+def _are_versions_recorded(topology: Topology) -> bool:
+    """Return whether a run has begun to install the wanted versions. Otherwise only the inventory has changed."""
+    recorded = topology["recorded_versions"]
+    packages = recorded.keys() & topology["versions"].keys()
+    return bool(packages) and all(recorded[package] == topology["versions"][package] for package in packages)

@@ -1,0 +1,55 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the version, hosts and drains for which an upgrade checks what would break."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Mapping
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _upgrade
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run._model import Survey
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial
+
+
+def get_trial_request(topology: Topology) -> str:
+    trial = topology.get("trial")
+    return trial["request"] if trial else ""
+
+
+def get_target(topology: Topology) -> _version.Version:
+    """Return the new version of Kubernetes. A trial is checked for the upgrade that would complete it."""
+    if get_trial_request(topology) == _trial.BEGIN and topology["trial"]["version"]:
+        return _version.parse(topology["trial"]["version"])
+    return _version.parse(topology["versions"]["kubernetes"])
+
+
+def read_oldest_version(observation: Observation, *, default: _version.Version) -> _version.Version:
+    """Return the oldest version of Kubernetes that a host runs."""
+    running = _upgrade.read_running_versions(observation)
+    versions = [_version.parse(running[name]) for name in _upgrade.KUBERNETES_COMPONENTS if name in running]
+    return min(versions, default=default)
+
+
+def add_upgraded_hosts(survey: Survey, topology: Topology, observations: Mapping[str, Observation]) -> Survey:
+    """Choose the hosts that are checked. No finding may block the way back."""
+    if not survey.other_version or get_trial_request(topology) == _trial.ROLLBACK:
+        return survey
+    target = get_target(topology)
+    running = {name: read_oldest_version(observations[name], default=target) for name in survey.other_version}
+    hosts = [name for name in survey.nodes if name in running and running[name] <= target]
+    masters = [name for name in hosts if name in topology["masters"] and running[name] < target]
+    return dataclasses.replace(survey, to_upgrade=hosts, masters_to_upgrade=masters)
+
+
+def restarts_node(observation: Observation, topology: Topology) -> bool:
+    """Return whether a running node gets another version of one of its components."""
+    running = _upgrade.read_running_versions(observation)
+    versions = {name: running[name] for name in _upgrade.NODE_COMPONENTS if name in running}
+    is_running = all(observation["components"][name]["unit"].get("active") == "active" for name in versions)
+    wanted = {**topology["versions"], "kubernetes": str(get_target(topology))}
+    return is_running and _upgrade.has_other_version(versions, wanted)

@@ -1,0 +1,132 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks the expiry of certificates and CAs, and the rotation of CAs and keys."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+    BROKEN,
+    CERTIFICATES,
+    DAY,
+    KEYS,
+    WARNING,
+    StatusFinding,
+    format_count,
+    format_days,
+    format_playbook,
+    format_ssh,
+    group_hosts,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority_apply, _rotation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._validation import KEY_KINDS
+
+
+class InstalledCertificate(NamedTuple):
+    """A certificate on a host. These tuples sort by expiry."""
+
+    not_after: float
+    host: str
+    component: str
+
+
+def list_certificates(facts: ClusterFacts) -> Iterator[InstalledCertificate]:
+    for name, host in facts.hosts.items():
+        for certificate in host.certificates:
+            yield InstalledCertificate(certificate.not_after, name, certificate.component)
+
+
+def check_host_certificates(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report all expired certificates in one finding, and those that should have been renewed in another."""
+    certificates = sorted(list_certificates(facts))
+    expired = [certificate for certificate in certificates if certificate.not_after <= facts.now]
+    if expired:
+        # Only site also starts components that have stopped because of it.
+        yield _build_finding(facts, expired, state=BROKEN, others="cannot be used either", playbook="site")
+    threshold = facts.now + facts.settings.certificate_seconds
+    # No renewal helps a certificate that expires with its CA. check_cas reports that.
+    renewable = [certificate for certificate in certificates if certificate.not_after not in facts.authorities.values()]
+    expiring = [certificate for certificate in renewable if facts.now < certificate.not_after < threshold]
+    if expiring:
+        yield _build_finding(facts, expiring, state=WARNING, others="soon after it", playbook="renew_certificates")
+
+
+def _build_finding(
+    facts: ClusterFacts, certificates: Sequence[InstalledCertificate], *, state: str, others: str, playbook: str
+) -> StatusFinding:
+    """Name the first certificate, and sum up the rest with the phrase C(others)."""
+    first = certificates[0]
+    what = f"{first.host}: the certificate of {first.component} {_describe_expiry(first.not_after, facts.now)}"
+    if len(certificates) > 1:
+        what += f", and {format_count(len(certificates) - 1, 'other')} {others}"
+    hosts = sorted({certificate.host for certificate in certificates})
+    return StatusFinding(state, CERTIFICATES, what, format_playbook(facts, playbook), tuple(hosts))
+
+
+def _describe_expiry(not_after: float, now: float) -> str:
+    if not not_after:
+        return "cannot be read"
+    if not_after <= now:
+        return f"expired {format_days(now - not_after)} ago"
+    return f"expires in {format_days(not_after - now)}"
+
+
+def check_kubeadm_files(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report credentials of kubeadm that something uses, and that do not work or expire soon."""
+    if facts.is_outdated(KEY_KINDS):
+        return
+    warnings = []
+    for name, texts in facts.kubeadm_files.items():
+        warnings += [(text, name) for text in texts]
+    for text, hosts in group_hosts(warnings).items():
+        what = f"{show_hosts(hosts)}: {text}. See docs/adopt.md#replace-the-credentials-of-kubeadm"
+        yield StatusFinding(WARNING, CERTIFICATES, what, format_ssh(facts, hosts, "ls -lR /etc/kubernetes"), hosts)
+
+
+def check_cas(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report CAs that expire soon, or whose rotation has not ended."""
+    # The dates and rotations in an outdated pki are not those of the cluster.
+    if facts.is_outdated(KEY_KINDS):
+        return
+    for name, not_after in facts.authorities.items():
+        if not_after - facts.now < _authority_apply.EXPIRY_WARNING_DAYS * DAY:
+            state = BROKEN if not_after <= facts.now else WARNING
+            command = format_playbook(facts, "rotate_ca", f"-e rotate_only={name}")
+            yield StatusFinding(state, CERTIFICATES, f"the CA {name} {_describe_expiry(not_after, facts.now)}", command)
+    rotating = [name for name in facts.rotations if name in _pki_model.ALL_AUTHORITIES]
+    yield from _report_rotation(facts, rotating, category=CERTIFICATES, playbook="rotate_ca")
+
+
+def check_keys(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report keys whose rotation has not ended, or that differ between the masters."""
+    rotating = [name for name in facts.rotations if name not in _pki_model.ALL_AUTHORITIES]
+    yield from _report_rotation(facts, rotating, category=KEYS, playbook="rotate_keys")
+    for key, purpose in (("encryption", "encrypt Secrets"), ("service_account", "sign tokens")):
+        digests = {name: host.keys[key] for name, host in facts.hosts.items() if key in host.keys}
+        if len(set(digests.values())) > 1:
+            what = f"{show_hosts(digests)} do not have the same keys that {purpose}"
+            yield StatusFinding(BROKEN, KEYS, what, format_playbook(facts, "site"), tuple(digests))
+
+
+def _is_rotating_everything(facts: ClusterFacts) -> bool:
+    others = set(_rotation.ALL_NAMES).difference(facts.rotations)
+    if _pki_model.POOLS not in facts.authorities:
+        others -= {_pki_model.POOLS, _rotation.POOL_TOKENS}
+    return not others
+
+
+def _report_rotation(
+    facts: ClusterFacts, names: Sequence[str], *, category: str, playbook: str
+) -> Iterator[StatusFinding]:
+    if names and not facts.is_outdated(KEY_KINDS):
+        what = f"the rotation of {', '.join(names)} has not ended"
+        command = format_playbook(facts, playbook, f"-e rotate_only={','.join(names)}")
+        if _is_rotating_everything(facts):
+            command = format_playbook(facts, "rotate_all")
+        yield StatusFinding(WARNING, category, what, command)

@@ -1,0 +1,223 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks of etcd and of the API servers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan, _quorum
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _symptoms
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+    API,
+    BROKEN,
+    ETCD,
+    WARNING,
+    StatusFinding,
+    format_count,
+    format_playbook,
+    format_ssh,
+    group_hosts,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _recovery_plan
+
+
+def describe_fault_tolerance(facts: ClusterFacts) -> str:
+    """Return a suffix for a finding that says how many more etcd members may fail."""
+    if facts.etcd.problem:
+        return ""
+    if not facts.etcd.spare:
+        return "; no further member may fail"
+    return f"; {format_count(facts.etcd.spare, 'more member')} may fail"
+
+
+def check_etcd(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Check the quorum, members, alarms, leader and database size of etcd."""
+    journal_command = format_ssh(facts, facts.topology["etcd"], "journalctl --unit=etcd --lines=50")
+    if facts.etcd.problem:
+        yield from _report_unreachable_etcd(facts, journal_command)
+        return
+    yield from _check_members(facts, journal_command)
+    for alarm in facts.etcd.alarms:
+        yield StatusFinding(BROKEN, ETCD, f"there is the alarm {alarm}", format_playbook(facts, "maintain_etcd"))
+    if not facts.etcd.leader:
+        yield StatusFinding(BROKEN, ETCD, "there is no leader", journal_command)
+    percent_used = {member.name: 100 * member.size / member.quota for member in facts.etcd.members if member.quota}
+    yield from _check_database_size(facts, percent_used, database="the database of")
+
+
+def _check_members(facts: ClusterFacts, journal_command: str) -> Iterator[StatusFinding]:
+    reported = facts.get_broken_hosts(ETCD)
+    for member in facts.etcd.members:
+        if not member.healthy and member.name not in reported:
+            cause = member.cause or "no cause is known"
+            what = f"the member {member.name} is not healthy: {cause}{describe_fault_tolerance(facts)}"
+            command = journal_command
+            # The name comes from etcd. A compromised host could lead the operator to a server of its own.
+            if member.name in facts.topology["etcd"]:
+                command = format_ssh(facts, [member.name], "systemctl status etcd")
+            yield StatusFinding(BROKEN, ETCD, what, command, (member.name,))
+        elif member.learner:
+            what = f"{member.name} is still a learner and has no vote"
+            yield StatusFinding(WARNING, ETCD, what, format_playbook(facts, "site"), (member.name,))
+
+
+def _check_database_size(
+    facts: ClusterFacts, percent_used: Mapping[str, float], *, database: str
+) -> Iterator[StatusFinding]:
+    """Report the member with the fullest database, if that is near its quota."""
+    fullest = max(percent_used, key=lambda name: percent_used[name], default="")
+    if fullest and percent_used[fullest] >= _maintenance_plan.FULL_PERCENT:
+        what = f"{database} {fullest} has {percent_used[fullest]:.0f} % of its maximum size"
+        yield StatusFinding(WARNING, ETCD, what, format_playbook(facts, "maintain_etcd"), (fullest,))
+
+
+def _report_unreachable_etcd(facts: ClusterFacts, command: str) -> Iterator[StatusFinding]:
+    members = set(facts.topology["etcd"])
+    # An API server is ready only if etcd has quorum. With --limit, the run may have no member.
+    if facts.api.is_ready or members.isdisjoint(facts.hosts):
+        yield StatusFinding(WARNING, ETCD, f"the members could not be queried: {facts.etcd.problem}", command)
+    elif recovery := _find_recovery(facts):
+        yield recovery
+    elif not members.issubset(facts.get_broken_hosts(ETCD)):
+        what = f"there is no quorum, so the API does not work. {facts.etcd.problem}"
+        yield StatusFinding(BROKEN, ETCD, what, command, tuple(facts.topology["masters"]), also=(API,))
+
+
+def _find_recovery(facts: ClusterFacts) -> StatusFinding | None:
+    """Name the recovery that loses least, if too few members are left for a quorum."""
+    members = facts.topology["etcd"]
+    observed = [name for name in members if name in facts.hosts and not facts.hosts[name].problem]
+    absent = [name for name in members if name not in observed]
+    survivors = [name for name in observed if not facts.hosts[name].lacks_etcd_data]
+    if not observed or len(survivors) >= _quorum.compute_quorum(len(members)):
+        return None
+
+    sentences = ["there is no quorum, so the API does not work"]
+    if absent:
+        sentences.append(f"First try to bring back {show_hosts(absent)} with the data, which loses least")
+    if survivors:
+        sentences.append(f"The data on {show_hosts(survivors)} can rebuild etcd")
+        option = _recovery_plan.OPTION
+    else:
+        sentences.append(f"There is no etcd data on {show_hosts(observed)}")
+        option = "-e restore_snapshot=latest"
+    command = format_playbook(facts, "restore", option)
+    return StatusFinding(BROKEN, ETCD, ". ".join(sentences), command, tuple(facts.topology["masters"]), also=(API,))
+
+
+def check_events_etcd(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Check the etcd for Events. If the main etcd does not answer, only that is reported."""
+    members = {name: host for name, host in facts.hosts.items() if _has_events_member(facts, name)}
+    if not members or facts.etcd.problem:
+        return
+    if not facts.api.is_ready and not any(host.events_quorum for host in members.values()):
+        what = (
+            "the etcd for Events has no quorum, so no API server is ready. "
+            "If site cannot start it, add -e cluster_events_store=shared"
+        )
+        masters = tuple(facts.topology["masters"])
+        yield StatusFinding(BROKEN, ETCD, what, format_playbook(facts, "site"), masters, also=(API,))
+        return
+
+    reported = facts.get_broken_hosts(ETCD)
+    states = [
+        ((host.events_trouble, host.events_quorum), name) for name, host in members.items() if name not in reported
+    ]
+    for (trouble, has_quorum), names in group_hosts(states).items():
+        what = f"etcd-events is not healthy on {show_hosts(names)}: {trouble or 'it does not answer'}"
+        if not has_quorum:
+            yield StatusFinding(BROKEN, ETCD, what, format_ssh(facts, names, "systemctl status etcd-events"), names)
+        elif trouble:
+            # A member with a quorum reports only alarms.
+            yield StatusFinding(BROKEN, ETCD, what, format_playbook(facts, "maintain_etcd"), names)
+
+    percent_used = {name: host.events_percent for name, host in members.items()}
+    for finding in _check_database_size(facts, percent_used, database="the database of etcd-events on"):
+        if not members[finding.hosts[0]].events_trouble:
+            yield finding
+
+
+def _has_events_member(facts: ClusterFacts, name: str) -> bool:
+    host = facts.hosts[name]
+    is_wanted = "etcd_events" in facts.topology["hosts"][name]["kinds"]
+    return is_wanted and not host.problem and "etcd-events" in host.units
+
+
+def check_api_servers(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    if facts.is_locked_out:
+        return
+    reported = facts.get_broken_hosts(API)
+    masters = set(facts.topology["masters"])
+    unit_status = "systemctl status kube-apiserver"
+    if facts.api.problem and not masters.issubset(reported):
+        # With --limit, the run may have no master.
+        state = WARNING if masters.isdisjoint(facts.hosts) else BROKEN
+        what = f"no API server could be queried: {facts.api.problem}"
+        yield StatusFinding(state, API, what, format_ssh(facts, masters, unit_status))
+    for name, server in facts.api.servers.items():
+        if name in masters and server.cause and name not in reported:
+            what = f"the API server of {name} is not ready: {server.cause}"
+            yield StatusFinding(BROKEN, API, what, format_ssh(facts, [name], unit_status), (name,))
+    if facts.api.is_ready:
+        for line in facts.api.unread:
+            yield StatusFinding(WARNING, API, f"not readable: {line}", format_playbook(facts, "site"))
+
+
+def check_virtual_address(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Check that exactly one master holds the virtual address of the API."""
+    address = facts.topology["api"]["virtual_address"]
+    if not address:
+        return
+    masters = facts.topology["masters"]
+    candidates = [name for name in masters if name in facts.hosts and "api-virtual-address" in facts.hosts[name].units]
+    holders = tuple(name for name in candidates if address in facts.hosts[name].addresses)
+    has_moved = any(facts.hosts[name].lost_address for name in candidates)
+    journal = "journalctl --unit=api-virtual-address --lines=50"
+    if len(holders) > 1:
+        what = f"the virtual address {address} is on {show_hosts(holders)}"
+        yield StatusFinding(BROKEN, API, what, format_ssh(facts, holders, journal), holders)
+    elif not holders and len(candidates) == len(masters) and not has_moved:
+        what = f"the virtual address {address} is on no master"
+        yield StatusFinding(BROKEN, API, what, format_ssh(facts, candidates, journal))
+
+
+def check_leaders(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report controllers without a leader. A process that runs may still hang, or be unable to write its Lease."""
+    for symptom in _symptoms.get_symptoms(facts, _symptoms_model.LEADERS):
+        component = symptom.subject
+        what = f"{component} has no working leader: {symptom.cause}"
+        if component == _symptoms_model.CLOUD_CONTROLLER:
+            if facts.topology["has_cloud_provider"]:
+                yield StatusFinding(BROKEN, API, what, _symptoms.format_kubectl(symptom), since=symptom.since)
+        elif component in _cluster_state.CONTROLLERS and component not in facts.settings.without_election:
+            master = _choose_master_to_inspect(facts, component, last_leader=symptom.node)
+            if master is not None:
+                command = format_ssh(facts, [master], f"journalctl --unit={component} --lines=50")
+                yield StatusFinding(BROKEN, API, what, command, since=symptom.since)
+
+
+def _choose_master_to_inspect(facts: ClusterFacts, component: str, *, last_leader: str) -> str | None:
+    """Return a master on which the component may run. None if it runs nowhere, which an earlier check has reported."""
+    masters = facts.topology["masters"]
+    running = [name for name in masters if name in facts.hosts and facts.hosts[name].units.get(component) == "active"]
+    unobserved = [name for name in masters if name not in facts.hosts]
+    if last_leader in running or last_leader in unobserved:
+        return last_leader
+    if running:
+        return min(running)
+    return min(unobserved, default=None)
+
+
+def check_aggregated_apis(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.AGGREGATED_APIS)
+    for group in _symptoms.group_symptoms(symptoms):
+        first = group[0]
+        names = _symptoms.format_subjects(group)
+        what = f"the aggregated API {names} does not answer, so no namespace can be deleted: {first.cause}"
+        yield StatusFinding(_symptoms.get_state(first), API, what, _symptoms.format_kubectl(first), since=first.since)

@@ -1,0 +1,123 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks whether the pods of each node reach their DNS server, and resolve external names."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Dns
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _cluster_dns
+from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _symptoms
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._parse import sanitize_text
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+    BROKEN,
+    DNS,
+    NETWORK,
+    NODES,
+    WARNING,
+    StatusFinding,
+    format_playbook,
+    group_hosts,
+)
+
+
+def is_usual_address_used(facts: ClusterFacts) -> bool:
+    """Whether pods use the default DNS address. The inventory may give the Service and all kubelets another one."""
+    servers: set[str] = set()
+    for host in facts.hosts.values():
+        if host.dns:
+            servers.update(host.dns["servers"])
+    return not servers or facts.topology["services"]["dns"] in servers
+
+
+def check_dns_path(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    if not facts.settings.coredns or not facts.api.is_complete or DNS in facts.broken:
+        return
+    reported = facts.get_broken_hosts(NODES, NETWORK)
+    policies: set[str] = set()
+    for host in facts.hosts.values():
+        policies.update(host.policies)
+    problems = []
+    for name, host in facts.hosts.items():
+        if not host.dns or name in reported:
+            continue
+        problem = _find_problem(facts, name, host.dns, policies=policies)
+        if problem:
+            problems.append((problem, name))
+    for (state, what), names in group_hosts(problems).items():
+        command = format_playbook(facts, "smoke_test", f"--limit {min(names)}")
+        yield StatusFinding(state, DNS, f"pods on {show_hosts(names)} {sanitize_text(what)}", command, names)
+
+
+def _find_problem(facts: ClusterFacts, node: str, dns: Dns, *, policies: set[str]) -> tuple[str, str] | None:
+    """Return the state and text of a node's problem.
+
+    None if it has none, or if its queries may be blocked on purpose.
+    """
+    if not dns["servers"]:
+        return BROKEN, "get no DNS server of the cluster, because kubelet has no clusterDNS"
+    lookup = dns["pods"] or dns["host"]
+    if not lookup or not (lookup["udp"] or lookup["tcp"]):
+        return None
+    problem = lookup["udp"] or lookup["tcp"]
+    state = BROKEN if lookup["udp"] else WARNING
+    protocol = "UDP" if lookup["udp"] else "TCP"
+    what = f"cannot resolve {dns['name']} over {protocol} at {', '.join(dns['servers'])}, the clusterDNS of kubelet: {problem}"
+    if _dns.has_answered(problem):
+        return state, what
+    if _is_silence_explained(facts, node, dns, policies=policies):
+        return None
+    if dns["host"]:
+        host_problem = dns["host"]["udp"] if protocol == "UDP" else dns["host"]["tcp"]
+        if host_problem:
+            return state, what
+    # Only pods have failed. A sandbox such as Kata takes over the network of its pod, so that proves less.
+    return None if policies else (WARNING, what)
+
+
+def _is_silence_explained(facts: ClusterFacts, node: str, dns: Dns, *, policies: set[str]) -> bool:
+    """Whether queries may go unanswered for a reason that is no fault of this node."""
+    # A CNI of the user has policies of its own kinds.
+    if facts.topology["network"]["is_own"]:
+        return True
+    if any(policy.startswith(f"{_cluster_dns.NAMESPACE}/") for policy in policies):
+        return True
+    if facts.topology["services"]["dns"] in dns["servers"]:
+        # While one of the servers is silent, queries fail on random nodes.
+        return bool(_symptoms.get_symptoms(facts, _symptoms_model.DNS))
+    # The DaemonSet of a node-local cache may leave out a node that takes no pods.
+    return dns["pods"] is None and node in facts.api.nodes and bool(facts.api.nodes[node].taints)
+
+
+def check_external_names(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report CoreDNS pods that resolve no external name, although a master does."""
+    name_servers = {name: set(host.dns["name_servers"]) for name, host in facts.hosts.items() if host.dns}
+    # The first master that could be observed runs the probes.
+    master = next((name for name in facts.topology["masters"] if name in name_servers), "")
+
+    def has_other_servers(symptom: _symptoms_model.Symptom) -> bool:
+        return symptom.node in name_servers and name_servers[symptom.node] != name_servers.get(master)
+
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.EXTERNAL_DNS)
+    for group in _symptoms.group_symptoms(symptoms, key=has_other_servers):
+        first = group[0]
+        nodes = _symptoms.list_nodes(group)
+        what = f"CoreDNS on {show_hosts(nodes)} resolves no external name ({first.cause}), although {master} does. "
+        state = WARNING
+        command = f"kubectl --namespace=kube-system logs --tail=20 {first.name}"
+        if has_other_servers(first):
+            # Such a node may be cut off on purpose.
+            what += "Its node has other name servers"
+        elif not first.is_serious or facts.topology["network"]["is_own"]:
+            what += "It may still use former name servers, or a NetworkPolicy or the CNI keeps it from them"
+        else:
+            what += "It keeps the name servers that its node had when the pod started"
+            state = BROKEN
+            command = "kubectl --namespace=kube-system rollout restart deployment coredns"
+        yield StatusFinding(state, DNS, what, command, nodes)

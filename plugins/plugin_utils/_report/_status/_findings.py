@@ -1,0 +1,101 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: runs the table of checks on the facts about a cluster, and sums up their findings."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterable
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _inventory_drift, _symptoms
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._checks import CHECKS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+    ADDONS,
+    ADMISSION,
+    API,
+    BROKEN,
+    CATEGORIES,
+    CERTIFICATES,
+    DNS,
+    HEALTHY,
+    HOSTS,
+    INVENTORY,
+    KEYS,
+    LOAD_BALANCERS,
+    NETWORK,
+    NODES,
+    UNKNOWN,
+    VERSIONS,
+    WARNING,
+    WORKLOADS,
+    StatusFinding,
+    format_playbook,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._workloads import get_category
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._validation import RESTORE_OPTION
+
+
+def run_checks(facts: ClusterFacts) -> list[StatusFinding]:
+    """Return all problems of the cluster: what is broken first, then in the order of the categories."""
+    lost = [problem for problem in facts.outdated if problem.kind == Kind.LOST_CLUSTER]
+    if lost:
+        # Each other finding would follow from this one, and many would name site.
+        command = format_playbook(facts, "restore", RESTORE_OPTION)
+        what = f"the cluster is lost. {lost[0].what}"
+        return [StatusFinding(BROKEN, INVENTORY, what, command, tuple(facts.hosts), check="inventory")]
+    if facts.hosts and all(host.is_empty for host in facts.hosts.values()):
+        if foreign := tuple(name for name, host in facts.hosts.items() if host.has_other_installation):
+            finding = _inventory_drift.report_other_installation(facts, foreign, state=BROKEN)
+            return [dataclasses.replace(finding, check="inventory")]
+        # A run with a limit knows nothing about the other hosts.
+        has_all_hosts = facts.hosts.keys() == facts.topology["hosts"].keys()
+        what = "the cluster is not built yet" if has_all_hosts else f"nothing is installed on {show_hosts(facts.hosts)}"
+        command = format_playbook(facts, "site")
+        return [StatusFinding(BROKEN, INVENTORY, what, command, tuple(facts.hosts), check="inventory")]
+    findings: list[StatusFinding] = []
+    # Each check sees what the earlier ones have found broken.
+    broken: dict[str, set[str]] = {}
+    facts = dataclasses.replace(facts, broken=broken)
+    for check in CHECKS:
+        new_findings = [dataclasses.replace(finding, check=check.name) for finding in check.run(facts)]
+        for finding in new_findings:
+            if finding.state == BROKEN:
+                for category in (finding.category, *finding.also):
+                    broken.setdefault(category, set()).update(finding.hosts)
+        findings.extend(new_findings)
+    return sorted(findings, key=lambda finding: (finding.state != BROKEN, CATEGORIES.index(finding.category)))
+
+
+def compute_category_states(facts: ClusterFacts, findings: Iterable[StatusFinding]) -> dict[str, str]:
+    """Return the state of each category that the cluster has. It is UNKNOWN if it could not be checked."""
+    states = dict.fromkeys(CATEGORIES, HEALTHY)
+    if facts.hosts and all(host.problem for host in facts.hosts.values()):
+        states.update(dict.fromkeys((NETWORK, LOAD_BALANCERS, CERTIFICATES, KEYS, VERSIONS, HOSTS), UNKNOWN))
+    if facts.is_locked_out:
+        states[API] = UNKNOWN
+    if not facts.api.is_complete:
+        states.update(dict.fromkeys((NODES, DNS, ADDONS, ADMISSION, WORKLOADS), UNKNOWN))
+    elif not facts.topology.get("addons") and all(get_category(addon.name) == DNS for addon in facts.api.addons):
+        del states[ADDONS]
+    states.update({category: UNKNOWN for category, _what in _symptoms.list_unchecked(facts)})
+    if not facts.topology["api"]["balanced"]:
+        del states[LOAD_BALANCERS]
+    if not facts.settings.coredns:
+        del states[DNS]
+    # Warnings come first, so that BROKEN overwrites them.
+    for finding in sorted(findings, key=lambda finding: finding.state == BROKEN):
+        states.update(dict.fromkeys((finding.category, *finding.also), finding.state))
+    return states
+
+
+def compute_cluster_state(findings: Iterable[StatusFinding]) -> str:
+    states = {finding.state for finding in findings}
+    if BROKEN in states:
+        return BROKEN
+    if WARNING in states:
+        return WARNING
+    return HEALTHY

@@ -1,0 +1,96 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks whether the inventory and pki of this control node match the cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+    ETCD,
+    INVENTORY,
+    KEYS,
+    NODES,
+    WARNING,
+    StatusFinding,
+    conjugate_be,
+    format_playbook,
+    group_hosts,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._validation import KEY_KINDS
+
+HOST_KINDS = (Kind.RUNNING_HOST, Kind.DEAD_HOST, Kind.OTHER_KIND)
+"""The findings of the checkout validation that are about hosts."""
+
+
+def check_checkout(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report an outdated checkout. It is a warning, because the cluster and other control nodes may be fine."""
+    for problem in facts.outdated:
+        category = KEYS if problem.kind in KEY_KINDS else INVENTORY
+        yield StatusFinding(WARNING, category, f"site would refuse this checkout. {problem.what}", problem.remedy)
+
+
+def check_inventory(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report the differences between the inventory and the cluster that are visible without a plan."""
+    yield from _check_installed(facts)
+    yield from _check_unknown_nodes(facts)
+    yield from _check_unknown_members(facts)
+
+
+def _check_installed(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    site = format_playbook(facts, "site")
+    reported = facts.get_broken_hosts(ETCD, NODES)
+    empty = [name for name, host in facts.hosts.items() if host.is_empty and name not in reported]
+    if foreign := tuple(name for name in empty if facts.hosts[name].has_other_installation):
+        yield report_other_installation(facts, foreign, state=WARNING)
+    if new_hosts := tuple(name for name in empty if name not in foreign):
+        what = f"{show_hosts(new_hosts)} {conjugate_be(new_hosts)} in the inventory, but not built yet"
+        yield StatusFinding(WARNING, INVENTORY, what, site, new_hosts)
+    for component, names in group_hosts(_find_missing_components(facts)).items():
+        yield StatusFinding(WARNING, INVENTORY, f"{component} is not installed yet on {show_hosts(names)}", site, names)
+
+
+def report_other_installation(facts: ClusterFacts, hosts: tuple[str, ...], *, state: str) -> StatusFinding:
+    """Report hosts that the playbook site would refuse."""
+    what = (
+        f"another installer's kubelet or containerd runs on {show_hosts(hosts)}. "
+        "The playbook adopt takes over a cluster of kubeadm, after a survey"
+    )
+    return StatusFinding(state, INVENTORY, what, format_playbook(facts, "adopt_survey"), hosts)
+
+
+def _find_missing_components(facts: ClusterFacts) -> Iterator[tuple[str, str]]:
+    """Yield each component that the inventory wants and no run has installed yet, with its host."""
+    for name, host in facts.hosts.items():
+        if not host.units:
+            continue
+        for component in _component_table.list_host_components(facts.topology["hosts"][name]["kinds"]):
+            is_needed = component != "api-load-balancer" or facts.topology["api"]["balanced"]
+            if is_needed and component not in host.units:
+                yield component, name
+
+
+def _check_unknown_nodes(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    hosts = facts.topology["hosts"]
+    pools = facts.topology["pools"]
+    unknown = sorted(name for name, node in facts.api.nodes.items() if name not in hosts and node.pool not in pools)
+    if unknown:
+        what = f"{show_hosts(unknown)} {conjugate_be(unknown)} in the cluster, but not in the inventory"
+        yield StatusFinding(WARNING, INVENTORY, what, f"kubectl describe node {unknown[0]}")
+
+
+def _check_unknown_members(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    unknown = sorted({member.name for member in facts.etcd.members} - set(facts.topology["etcd"]))
+    # The checkout validation names them too, and knows whether they run.
+    if unknown and not facts.is_outdated(HOST_KINDS):
+        what = f"{show_hosts(unknown)} {conjugate_be(unknown)} in etcd, but not in the inventory"
+        command = format_playbook(facts, "remove", f"-e remove_members={unknown[0]}", "--check")
+        yield StatusFinding(WARNING, INVENTORY, what, command)
+    for member, spare in facts.topology["etcd_replaced"].items():
+        what = f"{spare} has replaced {member} in etcd, but not in the inventory"
+        yield StatusFinding(WARNING, INVENTORY, what, format_playbook(facts, "heal", "--check"), (member, spare))

@@ -1,0 +1,235 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: checks of the pod network."""
+
+from __future__ import annotations
+
+import ipaddress
+import shlex
+from collections.abc import Collection, Iterator, Mapping
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._client import ETCD_ARGUMENTS
+from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
+    SUBNET_FILE,
+    build_lease_key,
+)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_policies
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts, VxlanTunnel
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+    BROKEN,
+    NETWORK,
+    NODES,
+    WARNING,
+    StatusFinding,
+    format_playbook,
+    format_ssh,
+    group_hosts,
+    group_hosts_by,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _ports
+
+MAX_PARTITIONS = 10
+NEARLY_FULL_SHARE = 0.8
+
+EFFECTS = {
+    _effects.HARMLESS: (WARNING, "the pod network of {} differs from its settings"),
+    _effects.CUT_OFF: (BROKEN, "pods on {} are cut off"),
+    _effects.FEWER_ADDRESSES: (WARNING, "fewer pods can start on {}"),
+    _effects.NO_FREE_ADDRESS: (BROKEN, "no pod can start on {}"),
+    _effects.NO_NEW_PODS: (BROKEN, "new pods cannot start on {}"),
+    _effects.LOST_PACKETS: (BROKEN, "pods on {} may lose large packets"),
+    _effects.OPEN_LOOPBACK: (WARNING, "pods on {} may reach local ports of their node"),
+    _effects.NO_HOST_PORTS: (BROKEN, "hostPorts do not work on {}"),
+    _effects.NO_SERVICES: (BROKEN, "Services do not work on {}"),
+    _effects.NO_OTHER_NETWORKS: (BROKEN, "pods on {} may not reach other networks"),
+}
+"""The state and the words for each effect that a difference has on the pods of a node."""
+
+
+def build_drift_finding(facts: ClusterFacts, difference: Difference, names: tuple[str, ...]) -> StatusFinding:
+    """Return the finding for a difference that some nodes report in their pod network."""
+    state, effect = EFFECTS.get(difference.effect, EFFECTS[_effects.CUT_OFF])
+    has_unregistered_node = bool(facts.api.nodes) and any(name not in facts.api.nodes for name in names)
+    also = (NODES,) if state == BROKEN and has_unregistered_node else ()
+    what = f"{effect.format(show_hosts(names))}: {difference.text}"
+    return StatusFinding(state, NETWORK, what, format_playbook(facts, "site"), names, also=also)
+
+
+def check_pod_interfaces(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report the differences that the playbook site repairs without a restart."""
+    for difference, names in group_hosts_by(facts, lambda host: host.repairs).items():
+        yield build_drift_finding(facts, difference, names)
+
+
+def check_duplicates(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report nodes that share a subnet or the MAC address of their tunnel."""
+    reported = facts.get_broken_hosts(NETWORK)
+    subnets: list[tuple[str, str]] = []
+    macs = []
+    for name, host in facts.hosts.items():
+        # A node whose subnet is stale has been reported, and may have lost it to another one.
+        if name in reported:
+            continue
+        subnets.extend((subnet, name) for subnet in (host.subnet, host.subnet_ipv6) if subnet)
+        if host.tunnel:
+            macs.append((host.tunnel.mac, name))
+    for subnet, names in group_hosts(subnets).items():
+        if len(names) > 1:
+            what = f"{show_hosts(names)} have the same subnet {subnet}, so other nodes reach the pods of only one"
+            yield StatusFinding(BROKEN, NETWORK, what, _format_new_subnet_command(facts, max(names)), names)
+    for mac, names in group_hosts(macs).items():
+        if len(names) > 1:
+            what = f"the tunnels of {show_hosts(names)} have the same MAC address {mac}, as cloned machines may get from udev"
+            yield StatusFinding(BROKEN, NETWORK, what, _format_new_mac_command(facts, min(names)), names)
+
+
+def _format_new_subnet_command(facts: ClusterFacts, name: str) -> str:
+    prefix = facts.topology["fixed_settings"].get("flannel_etcd_prefix")
+    if not prefix:
+        return "kubectl get nodes --output=custom-columns=NAME:.metadata.name,SUBNETS:.spec.podCIDRs"
+    host = facts.hosts[name]
+    site = format_playbook(facts, "site")
+    try:
+        subnets = [str(ipaddress.ip_network(subnet)) for subnet in (host.subnet, host.subnet_ipv6) if subnet]
+    except ValueError:
+        return site
+    etcdctl = [
+        "sudo",
+        "etcdctl",
+        f"--cacert={ETCD_ARGUMENTS['ca']['default']}",
+        f"--cert={ETCD_ARGUMENTS['certificate']['default']}",
+        f"--key={ETCD_ARGUMENTS['key']['default']}",
+        "del",
+        build_lease_key(str(prefix), subnets),
+    ]
+    # Without its lease flanneld starts again, and without its file it chooses other subnets. site replaces the pods.
+    delete_file = format_ssh(facts, [name], f"sudo rm {SUBNET_FILE}")
+    delete_lease = format_ssh(facts, facts.topology["etcd"], shlex.quote(shlex.join(etcdctl)))
+    return f"{delete_file} && {delete_lease} && {site}"
+
+
+def _format_new_mac_command(facts: ClusterFacts, name: str) -> str:
+    tunnel = facts.hosts[name].tunnel
+    vni = tunnel.vni if tunnel else 1
+    address = ipaddress.IPv4Address(facts.topology["hosts"][name]["address"])
+    unique_mac = f"02:00:{address.packed.hex(':')}"
+    # flanneld announces the MAC address that its tunnel has at its start.
+    script = f"sudo ip link set flannel.{vni} address {unique_mac} && sudo systemctl restart flanneld"
+    set_mac = format_ssh(facts, [name], shlex.quote(script))
+    return f"{set_mac} && {format_playbook(facts, 'site')}"
+
+
+def check_connectivity(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report nodes whose pods do not reach those of other nodes."""
+    reported = facts.get_broken_hosts(NETWORK)
+    node_by_subnet = {host.subnet: name for name, host in facts.hosts.items() if host.subnet and name not in reported}
+    yield from _check_partitions(facts, node_by_subnet)
+
+    smoke_test = format_playbook(facts, "smoke_test")
+    confined = [(facts.hosts[name].drop_policy, name) for name in node_by_subnet.values() if facts.hosts[name].confined]
+    for program, names in group_hosts(confined).items():
+        what = f"pods on {show_hosts(names)} do not reach other nodes"
+        if program:
+            cause = f"the chain FORWARD of {program} has the policy DROP, which the command iptables does not show"
+            command = format_ssh(facts, names, f"sudo {program} --policy FORWARD ACCEPT")
+            yield StatusFinding(BROKEN, NETWORK, f"{what}: {cause}", command, names)
+        else:
+            cause = "a firewall may drop forwarded packets, or a network policy forbids it"
+            # Only a warning, because a network policy may be meant to do this.
+            yield StatusFinding(WARNING, NETWORK, f"{what}: {cause}", smoke_test, names)
+    for obstacle, names in group_hosts_by(facts, lambda host: host.obstacles).items():
+        yield StatusFinding(WARNING, NETWORK, f"{show_hosts(names)}: {obstacle}", smoke_test, names)
+
+
+def _check_partitions(facts: ClusterFacts, node_by_subnet: Mapping[str, str]) -> Iterator[StatusFinding]:
+    """Report each failed connection once, at the node that has more of them."""
+    unreachable = _find_unreachable_peers(facts, node_by_subnet)
+    worst_first = sorted(unreachable, key=lambda name: (-len(unreachable[name]), name))
+    blamed: set[str] = set()
+    for name in worst_first[:MAX_PARTITIONS]:
+        peers = sorted(unreachable[name] - blamed)
+        explanations = [(_explain_partition(facts, name, peer, node_by_subnet.values()), peer) for peer in peers]
+        for (cause, command), names in group_hosts(explanations).items():
+            what = f"pods on {name} do not reach those on {show_hosts(names)}: {cause}"
+            yield StatusFinding(BROKEN, NETWORK, what, command, (name,))
+        blamed.add(name)
+
+
+def _find_unreachable_peers(facts: ClusterFacts, node_by_subnet: Mapping[str, str]) -> dict[str, set[str]]:
+    """Return the peers of each node to which the tunnel fails, whichever of the two has noticed it."""
+    unreachable: dict[str, set[str]] = {}
+    for name in node_by_subnet.values():
+        for subnet in facts.hosts[name].silent:
+            peer = node_by_subnet.get(subnet)
+            if peer is not None and peer != name:
+                unreachable.setdefault(name, set()).add(peer)
+                unreachable.setdefault(peer, set()).add(name)
+    return unreachable
+
+
+def _explain_partition(facts: ClusterFacts, name: str, peer: str, nodes: Collection[str]) -> tuple[str, str]:
+    """Return why two nodes do not reach each other, and a command that helps."""
+    ours = facts.hosts[name].tunnel
+    theirs = facts.hosts[peer].tunnel
+    if ours and theirs:
+        if ours.vni != theirs.vni or ours.port != theirs.port:
+            cause = f"its tunnel has VNI {ours.vni} and UDP port {ours.port}, and theirs {theirs.vni} and {theirs.port}"
+            return cause, format_playbook(facts, "site")
+        tunnels = {name: ours, peer: theirs}
+        for sender, receiver in ((name, peer), (peer, name)):
+            cause = _find_stale_entry(facts, tunnels, sender=sender, receiver=receiver, nodes=nodes)
+            if cause:
+                return cause, format_ssh(facts, [sender], "sudo systemctl restart flanneld")
+    port = ours.port if ours else _ports.VXLAN
+    return f"a firewall may block UDP port {port} between them", format_playbook(facts, "smoke_test")
+
+
+def _find_stale_entry(
+    facts: ClusterFacts, tunnels: Mapping[str, VxlanTunnel], *, sender: str, receiver: str, nodes: Collection[str]
+) -> str:
+    """Describe a wrong or missing entry in the tunnel of the sender. Empty if none is known.
+
+    In a large cluster, a node does not compare its entries with the store of flannel itself.
+    """
+    source = tunnels[sender]
+    target = tunnels[receiver]
+    entry = source.sends_to.get(facts.hosts[receiver].subnet)
+    if entry:
+        mac, address = entry
+        if mac != target.mac:
+            return f"{sender} sends to the MAC address {mac}, but the tunnel of {receiver} has {target.mac}"
+        # An annotation of the Node may announce an address that no node has.
+        all_tunnels = (facts.hosts[node].tunnel for node in nodes)
+        if address != target.local and any(tunnel.local == address for tunnel in all_tunnels if tunnel):
+            return f"{sender} sends the packets for {receiver} to {address}, which is another node"
+    if source.routes < len(nodes) - 1:
+        return f"{sender} has routes to only {source.routes} of {len(nodes) - 1} other nodes"
+    return ""
+
+
+def check_policies(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Report NetworkPolicies that nothing enforces."""
+    policy_names: set[str] = set()
+    for name in facts.topology["masters"]:
+        if name in facts.hosts:
+            policy_names.update(facts.hosts[name].policies)
+    what = _network_policies.describe_unenforced(facts.topology, sorted(policy_names))
+    if what:
+        command = format_playbook(facts, "site", "--check", "-e cluster_network_policy=enforce")
+        yield StatusFinding(WARNING, NETWORK, what, command)
+
+
+def check_capacity(facts: ClusterFacts) -> Iterator[StatusFinding]:
+    """Warn before the pod network runs out of subnets for new nodes."""
+    capacity = _cluster_topology.count_room_for_nodes(facts.topology, facts.api.pod_subnets)
+    node_count = len(facts.api.nodes)
+    if capacity and node_count >= capacity * NEARLY_FULL_SHARE:
+        network = facts.topology["networks"]["pods"]
+        what = f"{node_count} nodes use the pod network {network}, which has room for {capacity} and cannot grow"
+        command = "kubectl get nodes --output=custom-columns=NAME:.metadata.name,SUBNET:.spec.podCIDR"
+        yield StatusFinding(WARNING, NETWORK, what, command)

@@ -1,0 +1,132 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: a finding of the playbook status, its states and categories, and helpers to write one."""
+
+from __future__ import annotations
+
+import dataclasses
+import shlex
+from collections.abc import Callable, Collection, Iterable
+from typing import TypeVar
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts, HostState
+
+# States
+HEALTHY = "healthy"
+WARNING = "warning"
+BROKEN = "broken"
+UNKNOWN = "unknown"
+
+# Categories
+API = "api"
+ETCD = "etcd"
+NODES = "nodes"
+NETWORK = "network"
+DNS = "dns"
+ADDONS = "addons"
+ADMISSION = "admission"
+WORKLOADS = "workloads"
+LOAD_BALANCERS = "load_balancers"
+CERTIFICATES = "certificates"
+KEYS = "keys"
+BACKUPS = "backups"
+VERSIONS = "versions"
+HOSTS = "hosts"
+INVENTORY = "inventory"
+CATEGORIES = (
+    API,
+    ETCD,
+    NODES,
+    NETWORK,
+    DNS,
+    ADDONS,
+    ADMISSION,
+    WORKLOADS,
+    LOAD_BALANCERS,
+    CERTIFICATES,
+    KEYS,
+    BACKUPS,
+    VERSIONS,
+    HOSTS,
+    INVENTORY,
+)
+
+DAY = 86400.0
+
+Key = TypeVar("Key")
+
+
+@dataclasses.dataclass(frozen=True)
+class StatusFinding:
+    """A problem, with what to do next.
+
+    Attributes:
+        state: BROKEN or WARNING.
+        category: one of CATEGORIES.
+        what: what is wrong, and where.
+        command: a command that repairs it, or shows more about it.
+        hosts: the affected hosts.
+        since: when it began, in seconds since the epoch; 0 if unknown.
+        also: further categories with the same cause.
+        check: name of the check that has found it. Checks leave it empty.
+    """
+
+    state: str
+    category: str
+    what: str
+    command: str
+    hosts: tuple[str, ...] = ()
+    since: float = 0.0
+    also: tuple[str, ...] = ()
+    check: str = ""
+
+    def __post_init__(self) -> None:
+        """Refuse what the report would take for healthy, or leave out."""
+        if self.state not in (BROKEN, WARNING):
+            raise ValueError(f"The state of a finding is {BROKEN} or {WARNING}, not {self.state}: {self.what}")
+        if unknown := {self.category, *self.also}.difference(CATEGORIES):
+            raise ValueError(f"A finding has the unknown category {min(unknown)}: {self.what}")
+
+
+def format_count(number: int, word: str) -> str:
+    """Return a number with its noun, such as "1 day" or "2 days"."""
+    return f"{number} {word}" if number == 1 else f"{number} {word}s"
+
+
+def format_days(seconds: float) -> str:
+    return format_count(int(seconds // DAY), "day")
+
+
+def conjugate_be(hosts: Collection[str]) -> str:
+    return "is" if len(hosts) == 1 else "are"
+
+
+def group_hosts(entries: Iterable[tuple[Key, str]]) -> dict[Key, tuple[str, ...]]:
+    """Group pairs of a problem and a host name by the problem, so that thousands of hosts can share one finding."""
+    groups: dict[Key, list[str]] = {}
+    for key, name in entries:
+        groups.setdefault(key, []).append(name)
+    return {key: tuple(dict.fromkeys(names)) for key, names in groups.items()}
+
+
+def group_hosts_by(
+    facts: ClusterFacts, list_problems: Callable[[HostState], Iterable[Key]]
+) -> dict[Key, tuple[str, ...]]:
+    """List the problems of all hosts with a function, and return the names of the hosts for each problem."""
+    entries: list[tuple[Key, str]] = []
+    for name, host in facts.hosts.items():
+        entries.extend((problem, name) for problem in list_problems(host))
+    return group_hosts(entries)
+
+
+def format_playbook(facts: ClusterFacts, name: str, *options: str) -> str:
+    """Return the command line that runs a playbook of the collection with the inventory of this run."""
+    return " ".join(["ansible-playbook", facts.settings.inventory, f"quorate.kubernetes.{name}", *options])
+
+
+def format_ssh(facts: ClusterFacts, hosts: Iterable[str], command: str) -> str:
+    """Return the command line that runs a command on the first of the hosts, in alphabetical order."""
+    name = min(hosts)
+    destination = facts.hosts[name].login if name in facts.hosts else name
+    return f"ssh {shlex.quote(destination)} {command}"

@@ -1,0 +1,121 @@
+# Copyright: (c) 2026, quorate.kubernetes contributors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Private to quorate.kubernetes: the configuration with which API servers refuse the certificates of banned users."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
+
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
+
+PATH = "/etc/kubernetes/kube-apiserver/authorization.yaml"
+
+LEGACY_PROXY_USER = "system:kube-proxy"
+"""The user that kube-proxy shared on all nodes in earlier versions. Its certificates may still be valid."""
+
+GROUP_PREFIX = "quorate:issued-after:"
+"""With the time of a ban, this is the group that exempts a later certificate of the same user. The CA has signed it."""
+
+NEVER = "never"
+"""In place of a time, it exempts no certificate, because it sorts after each time."""
+
+USERS_PER_WEBHOOK = 500
+"""An API server refuses an expression of more than 100,000 characters."""
+
+_KUBELET_PREFIX = "system:node:"
+_KUBELET_USER = re.compile(rf'"{_KUBELET_PREFIX}([^"]+)"')
+_PLAIN_NAME = re.compile(rf"({_expulsion.USER_PREFIX})?[\w.:@-]{{1,253}}", re.ASCII)
+
+
+def get_node_users(host: str) -> dict[str, str]:
+    """Return the users of one node, each with its group, as in the certificates of the role pki."""
+    identities = [component.identity for component in _component_table.iter_components() if component.identity]
+    return {identity.user(to_node_name(host)): identity.group for identity in identities}
+
+
+def list_revocations(bans: Iterable[_expulsion.Expulsion]) -> dict[str, str]:
+    """Return the users that may get new certificates, each with the time at which its former ones were last revoked."""
+    times: dict[str, str] = {}
+    for ban in sorted(bans, key=lambda ban: ban.time):
+        if ban.verb == _expulsion.REMOVED:
+            times.update(dict.fromkeys(get_node_users(ban.host), ban.time))
+        elif ban.verb == _expulsion.REVOKED:
+            times[ban.host.removeprefix(_expulsion.USER_PREFIX)] = ban.time
+    return times
+
+
+def build_authorization_config(
+    hosts: Collection[str], *, unreachable: str, revocations: Mapping[str, str] | None = None
+) -> dict[str, Any]:
+    """Build the AuthorizationConfiguration of API servers.
+
+    Args:
+        hosts: the names of the expelled hosts.
+        unreachable: the path of a kubeconfig with an unreachable server. A webhook needs one, even if it is not called.
+        revocations: users whose certificates count only if they were issued after a time.
+    """
+    times = dict(revocations or {})
+    for host in hosts:
+        times.update(dict.fromkeys(get_node_users(host), NEVER))
+    if any(user.startswith(_KUBELET_PREFIX) for user in times):
+        times[LEGACY_PROXY_USER] = NEVER
+    entries = sorted(times.items())
+    authorizers = []
+    for start in range(0, len(entries), USERS_PER_WEBHOOK):
+        name = f"expelled-hosts-{start}" if start else "expelled-hosts"
+        authorizers.append(_build_ban_webhook(name, dict(entries[start : start + USERS_PER_WEBHOOK]), unreachable))
+    authorizers += [{"type": "Node", "name": "node"}, {"type": "RBAC", "name": "rbac"}]
+    return {
+        "apiVersion": "apiserver.config.k8s.io/v1",
+        "kind": "AuthorizationConfiguration",
+        "authorizers": authorizers,
+    }
+
+
+def parse_bans(text: str) -> list[_expulsion.Expulsion]:
+    """Return the hosts that the authorization file of a master bans.
+
+    Comments at the top of the file have the dates of the bans, except in files of earlier versions.
+    Only plain names are accepted, because they are written to the control node and to other masters.
+    """
+    bans = {name: _expulsion.Expulsion(name, "", "") for name in _KUBELET_USER.findall(text)}
+    for line in text.splitlines():
+        if not line.startswith("# "):
+            continue
+        match = _expulsion.LINE.fullmatch(line.removeprefix("# "))
+        if match:
+            bans[match["host"]] = _expulsion.Expulsion(**match.groupdict())
+    return [ban for name, ban in bans.items() if _PLAIN_NAME.fullmatch(name)]
+
+
+def _build_ban_webhook(name: str, times: Mapping[str, str], unreachable: str) -> dict[str, Any]:
+    """Build an authorizer that denies the requests of banned certificates, and has no opinion on others.
+
+    No other authorizer can do this: RBAC only allows. But a webhook with the failure policy C(Deny) denies a request
+    if its match condition fails. The condition here fails for a banned user, because it looks the user up in a map
+    without that key. The webhook itself is never called.
+    """
+    prefix = json.dumps(GROUP_PREFIX)
+    is_later = f"request.groups.exists(group, group.startsWith({prefix}) && group >= {prefix} + bans[request.user])"
+    is_banned = f"[{json.dumps(times)}].exists(bans, request.user in bans && !{is_later})"
+    failing_lookup = '{"a host that was expelled": true}[request.user]'
+    return {
+        "type": "Webhook",
+        "name": name,
+        "webhook": {
+            "connectionInfo": {"type": "KubeConfigFile", "kubeConfigFile": unreachable},
+            "failurePolicy": "Deny",
+            "matchConditionSubjectAccessReviewVersion": "v1",
+            "matchConditions": [{"expression": f"{is_banned} && {failing_lookup}"}],
+            "subjectAccessReviewVersion": "v1",
+            "timeout": "1s",
+            "authorizedTTL": "1s",
+            "unauthorizedTTL": "1s",
+        },
+    }
