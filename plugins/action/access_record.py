@@ -10,20 +10,16 @@ import datetime
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _lock_directory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
-    _access,
-    _inventory_records,
-    _memory,
-)
+from ..module_utils import _diff
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._define import _bans
+from ..plugin_utils._settings import _record
+from ..plugin_utils._settings._hosts import _expulsion
+from ..plugin_utils._state._lock import _lock_directory
+from ..plugin_utils._state._pki import _authority
+from ..plugin_utils._state._records import _access, _inventory_records, _memory
 
 NOT_STORED = (
     "No master has recorded this kubeconfig, so the playbook history will not list it. You can still revoke it."

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _object_diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..module_utils._addons import _model
+from ..plugin_utils._action import _api
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._settings._manifests import _object_diff
+from ..plugin_utils._state._pki import _authority
 
 
 class ActionModule(_api.ApiAction):

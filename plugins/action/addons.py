@@ -13,28 +13,20 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Addons
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
-    ObjectIdentity,
-    identify,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_policies
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import (
-    _apply,
-    _plan,
-    _sequence,
-    _wanted,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN, Addon
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..module_utils._addons import _model
+from ..module_utils._artifacts._plan import ArtifactError
+from ..module_utils._host_observation import Addons
+from ..module_utils._kubernetes._manifests_plan import ObjectIdentity, identify
+from ..module_utils._problem import show_hosts
+from ..plugin_utils._action import _arguments, _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._run_files import _journal, _new_hosts
+from ..plugin_utils._observe._preflight import _network_policies
+from ..plugin_utils._operations._addons import _apply, _plan, _sequence, _wanted
+from ..plugin_utils._plan._run import _run_plan
+from ..plugin_utils._settings._addon_table import BUILT_IN, Addon
+from ..plugin_utils._state._pki import _authority
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "state": {"type": "str", "choices": ["fetched", "inspected", "present"], "default": "present"},
@@ -185,7 +177,7 @@ class ActionModule(_base.Action):
         if not network:
             return addons
 
-        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _network_order
+        from ..plugin_utils._operations._addons import _network_order
 
         survey = _run_plan.load().survey
         has_network = survey.has_network and not survey.without_network

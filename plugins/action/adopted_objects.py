@@ -8,7 +8,7 @@ It sends a client certificate with the module, and reports what the module waits
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _waiting
+from ..plugin_utils._action import _waiting
 
 
 class ActionModule(_waiting.WaitingAction):

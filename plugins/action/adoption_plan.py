@@ -10,31 +10,19 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model, _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._file_uses import FileReport
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import (
-    _cluster_topology,
-    _observation,
-    _observation_shape,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption import (
-    _fitness,
-    _kubeadm_files,
-    _plan,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _frozen_settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
+from ..module_utils._adoption import _model, _survey_model
+from ..module_utils._adoption._file_uses import FileReport
+from ..module_utils._problem import show_hosts, to_one_line
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _cluster_topology, _observation, _observation_shape
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._observe._preflight import _checks
+from ..plugin_utils._observe._preflight._model import ERROR, PreflightFacts, PreflightFinding
+from ..plugin_utils._operations._adoption import _fitness, _kubeadm_files, _plan
+from ..plugin_utils._operations._adoption._survey import _frozen_settings
+from ..plugin_utils._state._pki import _authority
+from ..plugin_utils._state._records import _memory
 
 OBSERVED_SHAPE = _observation_shape.build_shape(_model.AdoptionObservation)
 PART_TITLES = {_model.CONTROL_PLANE: "the control plane", _model.ETCD: "etcd", _model.NODE: "the node"}

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ..plugin_utils._action import _api
 
 
 class ActionModule(_api.InfoAction):

@@ -10,16 +10,13 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _applications, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _drain_settings,
-    _expressions,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..plugin_utils._action import _api
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._run_files import _applications, _run_folder
+from ..plugin_utils._plan._run import _run_plan
+from ..plugin_utils._settings._variables import _drain_settings, _expressions
+from ..plugin_utils._state._pki import _authority
 
 WAIT_SECONDS = 60
 

@@ -14,24 +14,17 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
-    ArtifactError,
-    PinnedArtifact,
-    Symlink,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File as ObservedFile
-from ansible_collections.quorate.kubernetes.plugins.modules.artifacts import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _binaries
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._sources import (
-    ArtifactResolver,
-    UnresolvedArtifactsError,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _preview
+from ..module_utils import _diff
+from ..module_utils._artifacts import _observe, _plan
+from ..module_utils._artifacts._plan import ArtifactError, PinnedArtifact, Symlink
+from ..module_utils._host_observation import File as ObservedFile
+from ..modules.artifacts import ARGUMENT_SPEC
+from ..plugin_utils._action import _arguments, _host_action
+from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._define import _binaries
+from ..plugin_utils._define._artifacts._sources import ArtifactResolver, UnresolvedArtifactsError
+from ..plugin_utils._plan._run import _preview
 
 MODULE = "quorate.kubernetes.artifacts"
 

@@ -9,18 +9,18 @@ import hashlib
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Pool
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+from ..module_utils import _diff
+from ..module_utils._host_observation import Observation
+from ..module_utils._pki import _model
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._facts._cluster_topology import Pool
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._define import _bans
+from ..plugin_utils._settings import _record
+from ..plugin_utils._state._pki import (
     _authority,
     _authority_apply,
     _folder_owners,
@@ -32,7 +32,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki imp
     _rotation_repair,
     _workspace,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory, _scale_record
+from ..plugin_utils._state._records import _memory, _scale_record
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "allow_workspace": {"type": "bool", "default": False},

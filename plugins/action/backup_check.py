@@ -11,21 +11,17 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _encryption,
-    _keys,
-    _snapshot,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive, _authority, _generations
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _remote_state
+from ..module_utils._etcd import _snapshot_plan
+from ..module_utils._pki import _model
+from ..module_utils._problem import show_name
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._operations._backup import _encryption, _keys, _snapshot
+from ..plugin_utils._state._pki import _archive, _authority, _generations
+from ..plugin_utils._state._records import _memory
+from ..plugin_utils._state._remote import _client, _remote_state
 
 NO_PASSPHRASE = (
     "The backup is incomplete: it has no CAs and keys, because they are never saved without a passphrase. "

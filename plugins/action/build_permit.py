@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _former_cluster
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._state._witness import _former_cluster
 
 
 class ActionModule(_base.LocalAction):

@@ -9,13 +9,9 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _host_action,
-    _package_action,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _executions
+from ..plugin_utils._action import _arguments, _host_action, _package_action
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._run_files import _executions
 
 WITH_ACTION = ("command", "copy", "package", "reboot", "wait_for_connection")
 WITHOUT_ACTION = ("file", "lineinfile", "ping", "slurp", "systemd_service")

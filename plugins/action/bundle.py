@@ -10,25 +10,18 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _binaries
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache, _skopeo
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import (
-    _archive,
-    _bundle_charts,
-    _bundle_needs,
-    _control,
-    _options,
-    _packages,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle._archive import BundleFile
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle._bundle_needs import Need
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ..module_utils import _diff
+from ..module_utils._artifacts._plan import ArtifactError
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._formats import _bundle_contents
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._define import _binaries
+from ..plugin_utils._define._artifacts import _cache, _skopeo
+from ..plugin_utils._operations._bundle import _archive, _bundle_charts, _bundle_needs, _control, _options, _packages
+from ..plugin_utils._operations._bundle._archive import BundleFile
+from ..plugin_utils._operations._bundle._bundle_needs import Need
+from ..plugin_utils._settings._variables import _expressions
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_options.ARGUMENT_SPEC,

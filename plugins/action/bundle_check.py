@@ -9,19 +9,12 @@ import os
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import (
-    _archive,
-    _bundle_charts,
-    _bundle_needs,
-    _control,
-    _options,
-    _packages,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ..module_utils._artifacts._plan import ArtifactError
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._formats import _bundle_contents
+from ..plugin_utils._define._artifacts import _cache
+from ..plugin_utils._operations._bundle import _archive, _bundle_charts, _bundle_needs, _control, _options, _packages
+from ..plugin_utils._settings._variables import _expressions
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_options.ARGUMENT_SPEC,

@@ -17,18 +17,16 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
-from ansible_collections.quorate.kubernetes.plugins.modules.bundled_packages import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _package_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._unpacked_bundle import (
-    UnpackedBundle,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _packages
+from ..module_utils import _diff
+from ..module_utils._artifacts._plan import ArtifactError
+from ..module_utils._host_observation import Observation
+from ..module_utils._packages import _model
+from ..module_utils._problem import strip_unprintable
+from ..modules.bundled_packages import ARGUMENT_SPEC
+from ..plugin_utils._action import _arguments, _base, _package_action
+from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._define._artifacts._unpacked_bundle import UnpackedBundle
+from ..plugin_utils._operations._bundle import _packages
 
 MODULE = "quorate.kubernetes.bundled_packages"
 

@@ -12,21 +12,17 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File, Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans, _certificate_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _preview
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _foreign_certificates,
-    _plan,
-)
+from ..module_utils import _diff
+from ..module_utils._host_observation import File, Observation
+from ..module_utils._pki import _model
+from ..plugin_utils._action import _arguments, _host_action
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._define import _bans, _certificate_plan
+from ..plugin_utils._plan._run import _preview
+from ..plugin_utils._state._pki import _authority, _foreign_certificates, _plan
 
 MODULE = "quorate.kubernetes.certificates"
 

@@ -16,21 +16,16 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import try_lock
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _base,
-    _contact,
-    _host_action,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _maintenance
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import (
+from ..module_utils._host._files import try_lock
+from ..module_utils._host._host import wait_until
+from ..module_utils._timestamp import format_timestamp
+from ..plugin_utils._action import _arguments, _base, _contact, _host_action
+from ..plugin_utils._common import _ansible, _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._plan._run import _run_plan
+from ..plugin_utils._settings._hosts import _maintenance
+from ..plugin_utils._settings._variables import _expressions
+from ..plugin_utils._state._lock import (
     _claim,
     _history,
     _holder,
@@ -40,8 +35,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock im
     _ssh_key,
     _waiting,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock._lock_directory import LockDirectory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _document, _files, _memory
+from ..plugin_utils._state._lock._lock_directory import LockDirectory
+from ..plugin_utils._state._records import _document, _files, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "host": {"type": "str", "default": ""},

@@ -10,23 +10,16 @@ import time
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import wait_until
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _lock_directory, _renewer
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
-    _applied,
-    _document,
-    _files,
-    _memory,
-    _version_record,
-    _volume_times,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _former_cluster
+from ..module_utils._host._host import wait_until
+from ..module_utils._problem import show_hosts
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._plan._run import _model, _run_plan
+from ..plugin_utils._settings import _record
+from ..plugin_utils._state._lock import _lock_directory, _renewer
+from ..plugin_utils._state._records import _applied, _document, _files, _memory, _version_record, _volume_times
+from ..plugin_utils._state._witness import _former_cluster
 
 WAIT_SECONDS = 15
 

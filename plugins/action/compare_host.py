@@ -10,14 +10,14 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _component_definitions, _host_definition
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _host_plans, _run_plan, _steps
+from ..module_utils._components._plan import UNCHANGED
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._define import _component_definitions, _host_definition
+from ..plugin_utils._plan._rollout._rollout_plan import HostPlan
+from ..plugin_utils._plan._run import _host_plans, _run_plan, _steps
 
 _host_definition.preload()
 

@@ -16,15 +16,15 @@ from typing import Any, ClassVar
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _override_plan, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Overrides
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _component_definitions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _preview
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _templates
+from ..module_utils._components import _model, _override_plan, _plan
+from ..module_utils._host_observation import Overrides
+from ..module_utils._problem import strip_unprintable
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._define import _component_definitions
+from ..plugin_utils._plan._run import _preview
+from ..plugin_utils._settings._variables import _templates
 
 
 def _note_plans(

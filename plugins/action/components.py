@@ -10,17 +10,17 @@ import itertools
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Sections
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _inventory_sources
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _implied_changes, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _component_definitions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd import _damage_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _runtime_rebuild
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _progress, _restarts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _templates
+from ..module_utils._components import _model, _plan
+from ..module_utils._host_observation import Observation, Sections
+from ..plugin_utils._action import _host_action
+from ..plugin_utils._common import _inventory_sources
+from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._common._run_files import _implied_changes, _journal
+from ..plugin_utils._define import _component_definitions
+from ..plugin_utils._plan._etcd import _damage_plan
+from ..plugin_utils._plan._rollout import _runtime_rebuild
+from ..plugin_utils._report import _progress, _restarts
+from ..plugin_utils._settings._variables import _templates
 
 
 def _note_changes(

@@ -8,13 +8,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _answers, _gaps, _verdict
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._answers import Failure
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
+from ..module_utils._problem import show_hosts
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._observe._connections import _answers, _gaps, _verdict
+from ..plugin_utils._observe._connections._answers import Failure
+from ..plugin_utils._plan._run import _model, _run_plan
 
 HEADINGS = {
     _answers.PORTS: "The network blocks connections that the cluster needs. No component was started or restarted.",

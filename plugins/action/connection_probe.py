@@ -11,24 +11,17 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import Attempts, HostState
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _tcp
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
-    IPTABLES_VARIANTS,
-    get_ip_version,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _contact, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import (
-    _cluster_topology,
-    _observation,
-    _observation_shape,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _answers, _paths, _verdict
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._answers import Answers, Failure
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
+from ..module_utils._connections._model import Attempts, HostState
+from ..module_utils._host import _tcp
+from ..module_utils._node_network._model import IPTABLES_VARIANTS, get_ip_version
+from ..plugin_utils._action import _arguments, _contact, _host_action
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _cluster_topology, _observation, _observation_shape
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._common._run_files import _new_hosts
+from ..plugin_utils._observe._connections import _answers, _paths, _verdict
+from ..plugin_utils._observe._connections._answers import Answers, Failure
+from ..plugin_utils._plan._run import _run_plan
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "stage": {"type": "str", "choices": list(_answers.STAGES), "required": True},

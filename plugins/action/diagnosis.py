@@ -18,31 +18,22 @@ from typing import Any, ClassVar
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import (
-    _ansible,
-    _git,
-    _inventory_sources,
-    _local,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._diagnosis import (
-    _answers,
-    _content,
-    _secrets,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _plan_file, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _plan_markdown, _run_report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _templates
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _history
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
+from ..module_utils import _redaction
+from ..module_utils._problem import show_hosts
+from ..module_utils._timestamp import format_timestamp
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible, _git, _inventory_sources, _local
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._operations._backup import _snapshot_files
+from ..plugin_utils._operations._diagnosis import _answers, _content, _secrets
+from ..plugin_utils._plan._run import _model, _plan_file, _run_plan
+from ..plugin_utils._report import _plan_markdown, _run_report
+from ..plugin_utils._settings._variables import _expressions, _templates
+from ..plugin_utils._state._lock import _history
+from ..plugin_utils._state._pki import _authority
+from ..plugin_utils._state._records import _memory
 
 STATE_FILE = "diagnosis"
 Gap = tuple[str, str, list[str]]

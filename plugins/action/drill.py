@@ -13,26 +13,19 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _drill_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _backups,
-    _fitting,
-    _keys,
-    _progress,
-    _snapshot,
-    _snapshot_files,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._drill import _proof
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._drill._proof import DrillError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import find_newest_snapshot_time
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import format_count
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _value_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _snapshots, _uploads
+from ..module_utils._etcd import _drill_plan
+from ..module_utils._problem import to_one_line
+from ..plugin_utils._action import _arguments, _host_action
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._operations._backup import _backups, _fitting, _keys, _progress, _snapshot, _snapshot_files
+from ..plugin_utils._operations._drill import _proof
+from ..plugin_utils._operations._drill._proof import DrillError
+from ..plugin_utils._report._status._model import find_newest_snapshot_time
+from ..plugin_utils._report._status._terms import format_count
+from ..plugin_utils._settings._variables import _value_checks
+from ..plugin_utils._state._pki import _authority
+from ..plugin_utils._state._remote import _client, _snapshots, _uploads
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_fitting.ARGUMENT_SPEC,

@@ -9,15 +9,12 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Etcd, EtcdEvents, Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._observation_options import (
-    BOOTSTRAP_FILE,
-    EVENTS_BOOTSTRAP_FILE,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd import _bootstrap_plan, _damage_plan
+from ..module_utils._host_observation import Etcd, EtcdEvents, Observation
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._observe._observation_options import BOOTSTRAP_FILE, EVENTS_BOOTSTRAP_FILE
+from ..plugin_utils._plan._etcd import _bootstrap_plan, _damage_plan
 
 KUBERNETES_COMPONENTS = frozenset(["kube-apiserver", "kubelet"])
 """Components that are installed only after etcd was bootstrapped. They are a sign of an existing cluster."""

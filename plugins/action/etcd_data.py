@@ -9,9 +9,9 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files, _survivors
+from ..plugin_utils._action import _host_action
+from ..plugin_utils._common import _local
+from ..plugin_utils._operations._backup import _snapshot_files, _survivors
 
 
 class ActionModule(_host_action.HostAction):

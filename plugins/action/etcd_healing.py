@@ -16,17 +16,13 @@ import time
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd import (
-    _damage_plan,
-    _healing_plan,
-    _rejoin_plan,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _maintenance, _replacement
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files
+from ..module_utils import _diff
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _git, _local
+from ..plugin_utils._plan._etcd import _damage_plan, _healing_plan, _rejoin_plan
+from ..plugin_utils._settings import _record
+from ..plugin_utils._settings._hosts import _maintenance, _replacement
+from ..plugin_utils._state._records import _files
 
 # Ansible does not read files as inventory whose name starts with a dot.
 MEMORY_FILE = ".quorate-watch.json"

@@ -11,11 +11,11 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _inventory_sources, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _folder_owners
+from ..plugin_utils._action import _host_action
+from ..plugin_utils._common import _inventory_sources, _local
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._operations._backup import _snapshot_files
+from ..plugin_utils._state._pki import _folder_owners
 
 
 class ActionModule(_host_action.HostAction):

@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host, Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _system_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd import _healing_plan
+from ..module_utils._host_observation import Observation
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._facts._cluster_topology import Host, Topology
+from ..plugin_utils._observe._preflight import _system_checks
+from ..plugin_utils._plan._etcd import _healing_plan
 
 
 def choose_spares(topology: Topology, hostvars: Mapping[str, Any], *, dead: Sequence[str], data: str) -> dict[str, str]:

@@ -10,26 +10,17 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _inventory_sources, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _backups,
-    _snapshot,
-    _snapshot_files,
-    _snapshot_origin,
-    _survivors,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _recovery_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data._recovery_plan import (
-    Backup,
-    MemberData,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _folder_owners
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _uploads
+from ..module_utils._host import _files
+from ..module_utils._timestamp import format_timestamp
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _inventory_sources, _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._operations._backup import _backups, _snapshot, _snapshot_files, _snapshot_origin, _survivors
+from ..plugin_utils._state._etcd_data import _recovery_plan
+from ..plugin_utils._state._etcd_data._recovery_plan import Backup, MemberData
+from ..plugin_utils._state._pki import _folder_owners
+from ..plugin_utils._state._remote import _client, _uploads
 
 
 class ActionModule(_base.LocalAction):

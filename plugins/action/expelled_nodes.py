@@ -11,17 +11,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _exposure
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import (
-    _authorization,
-    _expulsion_report,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..module_utils._etcd._snapshot_plan import UPLOAD_KIND
+from ..module_utils._kubernetes import _exposure
+from ..module_utils._names import to_node_name
+from ..plugin_utils._action import _api
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._state._expulsion import _authorization, _expulsion_report
+from ..plugin_utils._state._pki import _authority
 
 
 class ActionModule(_api.ApiAction):

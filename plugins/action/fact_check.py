@@ -10,12 +10,12 @@ import json
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _shadowing_facts
+from ..module_utils._problem import Problem, merge
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._settings._variables import _shadowing_facts
 
 REPLACED = "a fact that only the collection may set was replaced (host_observation or pki_authorities)"
 REMEDY = "Find the task of the hook that brings this fact: if a module returned it, the host may be compromised"

@@ -10,13 +10,9 @@ from typing import Any
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import (
-    _component_definitions,
-    _definition_store,
-    _host_definition,
-)
+from ..plugin_utils._action import _arguments
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._define import _component_definitions, _definition_store, _host_definition
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "arguments": {"type": "dict", "default": {}},

@@ -11,18 +11,18 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_security
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_policies
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import (
+from ..module_utils import _diff
+from ..module_utils._artifacts._plan import ArtifactError
+from ..module_utils._kubernetes import _pod_security
+from ..module_utils._kubernetes._client import KubernetesError
+from ..module_utils._kubernetes._model import KubernetesObject
+from ..module_utils._problem import to_one_line
+from ..plugin_utils._action import _api, _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._observe._preflight import _network_policies
+from ..plugin_utils._operations._charts import (
     _access,
     _apply,
     _crds,
@@ -34,13 +34,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._ch
     _source,
     _values,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._cluster import ReleaseClient
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._mask import SecretMask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import ChartError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _object_diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..plugin_utils._operations._charts._cluster import ReleaseClient
+from ..plugin_utils._operations._charts._mask import SecretMask
+from ..plugin_utils._operations._charts._row import ChartError
+from ..plugin_utils._plan._run import _run_plan
+from ..plugin_utils._settings._manifests import _object_diff
+from ..plugin_utils._settings._variables import _expressions
+from ..plugin_utils._state._pki import _authority
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "after_changes": {"type": "bool", "default": False},

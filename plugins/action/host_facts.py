@@ -9,17 +9,17 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe import _observation_options
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values, _trusted_cas
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ..module_utils._host import _trust_store
+from ..module_utils._host_observation import Observation
+from ..plugin_utils._action import _base, _host_action
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._common._run_files import _new_hosts
+from ..plugin_utils._observe import _observation_options
+from ..plugin_utils._observe._preflight import _fitness
+from ..plugin_utils._settings._values import _text_values, _trusted_cas
+from ..plugin_utils._settings._variables import _expressions
 
 
 def _compute_clock_skew(host_clock: float, *, sent_at: float, received_at: float) -> float:

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
+from ..plugin_utils._action import _host_action
+from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._common._run_files import _journal
 
 
 class ActionModule(_host_action.HostAction):

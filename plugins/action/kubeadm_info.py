@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _answer, _reading
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ..plugin_utils._operations._adoption._survey import _answer, _reading
+from ..plugin_utils._settings._variables import _expressions
 
 _expressions.preload_roles()
 

@@ -8,18 +8,15 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _key_import,
-    _reading,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _workspace
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
+from ..module_utils import _diff
+from ..plugin_utils._action import _arguments
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._operations._adoption._survey import _key_import, _reading
+from ..plugin_utils._state._pki import _authority, _workspace
+from ..plugin_utils._state._records import _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "allow_workspace": {"type": "bool", "default": False},

@@ -10,12 +10,12 @@ from collections import ChainMap
 from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
+from ..module_utils import _diff
+from ..module_utils._adoption._model import ENCRYPTION_SETTING
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible, _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._operations._adoption._survey import (
     _comparison,
     _directory,
     _frozen_settings,
@@ -26,14 +26,10 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._ad
     _report,
     _user_inventory,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    ManualSetting,
-    Proposal,
-    Refusal,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _value_reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _templates
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
+from ..plugin_utils._operations._adoption._survey._model import ManualSetting, Proposal, Refusal
+from ..plugin_utils._settings._values import _value_reader
+from ..plugin_utils._settings._variables import _expressions, _templates
+from ..plugin_utils._state._records import _pins
 
 DIGESTS_FILE = _templates.ROLES / "artifacts/files/digests.txt"
 

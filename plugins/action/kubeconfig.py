@@ -10,16 +10,16 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _kubeconfig
+from ..module_utils import _diff
+from ..module_utils._pki import _model
+from ..module_utils._timestamp import format_timestamp
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _git, _local
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._define import _bans
+from ..plugin_utils._settings import _record
+from ..plugin_utils._state._pki import _authority, _kubeconfig
 
 AUTHORITY = "kubernetes"
 OTHER_CLUSTER = (

@@ -10,8 +10,8 @@ from typing import Any, ClassVar
 
 from ansible.errors import AnsibleConnectionFailure
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _contact
+from ..module_utils._problem import to_one_line
+from ..plugin_utils._action import _base, _contact
 
 
 class ActionModule(_base.LocalAction):

@@ -10,11 +10,11 @@ import time
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git
+from ..module_utils import _diff
+from ..module_utils._reset import _reset_plan
+from ..module_utils._timestamp import format_timestamp
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _git
 
 ARGUMENT_SPEC: dict[str, Any] = {"paths": {"type": "list", "elements": "path", "required": True}}
 

@@ -8,13 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import (
-    _maintenance_guards,
-    _model,
-    _run_plan,
-)
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._plan._run import _maintenance_guards, _model, _run_plan
 
 
 def _list_needed_hosts(needs: str, cluster: _model.ClusterHosts, task_vars: Mapping[str, Any]) -> set[str]:

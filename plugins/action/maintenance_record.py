@@ -9,13 +9,13 @@ import time
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion, _maintenance
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _inventory_records
+from ..module_utils import _diff
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._settings import _record
+from ..plugin_utils._settings._hosts import _expulsion, _maintenance
+from ..plugin_utils._state._records import _files, _inventory_records
 
 
 class ActionModule(_base.LocalAction):

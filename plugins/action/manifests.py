@@ -15,21 +15,18 @@ from typing import Any
 
 from ansible.utils.display import Display
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import MAX_SHOWN_PROBLEMS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _object_diff, _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import (
-    Manifest,
-    ManifestSource,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _templates
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..module_utils._host_observation import Observation
+from ..module_utils._kubernetes import _manifests_plan, _object_record
+from ..module_utils._problem import MAX_SHOWN_PROBLEMS
+from ..plugin_utils._action import _api, _base
+from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._plan._run import _run_plan
+from ..plugin_utils._settings._manifests import _object_diff, _reader
+from ..plugin_utils._settings._manifests._model import Manifest, ManifestSource
+from ..plugin_utils._settings._values import _text_values
+from ..plugin_utils._settings._variables import _templates
+from ..plugin_utils._state._pki import _authority
 
 CONTROL_NODE_OPTIONS = ("files", "objects", "relative_to", "templates", "text")
 """The options that only the control node reads."""

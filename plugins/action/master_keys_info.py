@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._rebuild import _master_files
+from ..module_utils._problem import to_one_line
+from ..plugin_utils._action import _base, _host_action
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._operations._rebuild import _master_files
 
 
 class ActionModule(_host_action.HostAction):

@@ -11,18 +11,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import (
-    _applications,
-    _implied_changes,
-    _journal,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..module_utils._host_observation import Observation
+from ..module_utils._kubernetes import _cloud_plan, _node_plan
+from ..module_utils._problem import to_one_line
+from ..plugin_utils._action import _api
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._run_files import _applications, _implied_changes, _journal
+from ..plugin_utils._state._pki import _authority
 
 OBSERVABLE_STATES = ("present", "initialized")
 """The states that the facts of the hosts can show."""

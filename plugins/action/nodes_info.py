@@ -10,8 +10,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ..plugin_utils._action import _api
+from ..plugin_utils._common import _ansible
 
 OPTIONAL_SECONDS = 90
 """The time limit of a query with C(required: false)."""

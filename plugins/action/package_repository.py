@@ -16,13 +16,13 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
-from ansible_collections.quorate.kubernetes.plugins.modules.package_repository import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _bundle_needs, _packages
+from ..module_utils import _diff
+from ..module_utils._artifacts._plan import ArtifactError
+from ..module_utils._problem import strip_unprintable
+from ..modules.package_repository import ARGUMENT_SPEC
+from ..plugin_utils._action import _arguments, _base, _host_action
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._operations._bundle import _bundle_needs, _packages
 
 MODULE = "quorate.kubernetes.package_repository"
 

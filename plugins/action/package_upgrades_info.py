@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _package_action
+from ..module_utils._problem import strip_unprintable
+from ..plugin_utils._action import _base, _package_action
 
 
 class ActionModule(_package_action.PackageAction):

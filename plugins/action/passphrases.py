@@ -12,23 +12,16 @@ from functools import partial
 from pathlib import Path
 from typing import Any, ClassVar, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _archive,
-    _authority,
-    _folder_owners,
-    _owner,
-    _passphrases,
-    _workspace,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._authority_apply import AuthorityStep
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _document, _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _remote_state, _state
+from ..module_utils import _diff
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._formats import _vault, _x509
+from ..plugin_utils._operations._backup import _snapshot_files
+from ..plugin_utils._state._pki import _archive, _authority, _folder_owners, _owner, _passphrases, _workspace
+from ..plugin_utils._state._pki._authority_apply import AuthorityStep
+from ..plugin_utils._state._records import _document, _memory
+from ..plugin_utils._state._remote import _client, _remote_state, _state
 
 NO_PKI = "{directory} has no keys. Correct pki_directory, or run site for a new cluster."
 NO_PASSPHRASE = "The inventory has no passphrase. Set the new pki_passphrase or pki_archive_passphrase."

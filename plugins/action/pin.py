@@ -9,21 +9,15 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ARCHITECTURES, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import (
-    _cache,
-    _pin_plan,
-    _signatures,
-    _sources,
-    _upstream,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._pin_plan import PackageRelease
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
+from ..module_utils import _component_table, _diff
+from ..module_utils._artifacts._plan import ARCHITECTURES, ArtifactError
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._define._artifacts import _cache, _pin_plan, _signatures, _sources, _upstream
+from ..plugin_utils._define._artifacts._pin_plan import PackageRelease
+from ..plugin_utils._state._records import _pins
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "architectures": {

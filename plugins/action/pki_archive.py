@@ -11,24 +11,14 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _snapshot_files,
-    _snapshot_origin,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _archive,
-    _authority,
-    _folder_owners,
-    _generations,
-    _passphrases,
-    _snapshot_keys,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _memory
+from ..module_utils import _diff
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _git, _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._operations._backup import _snapshot_files, _snapshot_origin
+from ..plugin_utils._state._pki import _archive, _authority, _folder_owners, _generations, _passphrases, _snapshot_keys
+from ..plugin_utils._state._records import _files, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "confirmed_only": {"type": "bool", "default": False},

@@ -11,15 +11,15 @@ import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Literal
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _gate, _plan_file, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _plan_markdown
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..module_utils._problem import show_hosts
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._plan._run import _gate, _plan_file, _run_plan
+from ..plugin_utils._report import _plan_markdown
+from ..plugin_utils._state._pki import _authority
 
 PlanFile = Literal["json", "markdown", "approved"]
 OUTPUTS: tuple[PlanFile, ...] = ("json", "markdown")

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _plan_file
+from ..module_utils import _diff
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._plan._run import _plan_file
 
 
 class ActionModule(_base.LocalAction):

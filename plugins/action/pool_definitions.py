@@ -14,32 +14,19 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _jinja
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import (
-    _bans,
-    _component_definitions,
-    _placeholders,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import (
-    _objects,
-    _pool_definitions,
-    _pool_revision,
-    _program,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _tokens
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _pool_settings,
-    _templates,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _memory
+from ..module_utils._artifacts._plan import ArtifactError
+from ..module_utils._pools._definition import Definition
+from ..plugin_utils._action import _arguments, _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._formats import _jinja
+from ..plugin_utils._define import _bans, _component_definitions, _placeholders
+from ..plugin_utils._operations._pools import _objects, _pool_definitions, _pool_revision, _program
+from ..plugin_utils._settings._hosts import _tokens
+from ..plugin_utils._settings._variables import _expressions, _pool_settings, _templates
+from ..plugin_utils._state._pki import _authority, _pool_secrets
+from ..plugin_utils._state._records import _files, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "certificate_days": {"type": "int", "default": 7},

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _implied_changes, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..plugin_utils._action import _api
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._run_files import _implied_changes, _journal
+from ..plugin_utils._state._pki import _authority
 
 
 def _merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:

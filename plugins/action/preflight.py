@@ -8,20 +8,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    NOTE,
-    WARNING,
-    PreflightFacts,
-    VersionChange,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._observe._preflight import _checks
+from ..plugin_utils._observe._preflight._model import ERROR, NOTE, WARNING, PreflightFacts, VersionChange
+from ..plugin_utils._plan._run import _run_plan
+from ..plugin_utils._state._records import _memory
 
 
 def read_version_change(topology: Topology, hostvars: Mapping[str, Any], *, minor: bool) -> VersionChange:
@@ -100,8 +94,8 @@ class ActionModule(_base.LocalAction):
             return [], False
 
         # Other runs should not pay for loading this code.
-        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _obstacles
-        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _upgrade_facts
+        from ..plugin_utils._observe._preflight import _obstacles
+        from ..plugin_utils._plan._run import _upgrade_facts
 
         facts = _upgrade_facts.collect(_cluster_topology.get_topology(task_vars), task_vars["hostvars"], survey=survey)
         report, obstacles = _obstacles.build_report(facts, accepted=accepted, shows_all=self.is_verbose)

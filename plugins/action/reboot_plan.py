@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _processes
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Reboot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
+from ..module_utils import _problem
+from ..module_utils._host import _processes
+from ..module_utils._host_observation import Reboot
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._plan._run import _run_plan
 
 MAX_SHOWN_PACKAGES = 8
 

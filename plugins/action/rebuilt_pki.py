@@ -9,28 +9,19 @@ import os
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._rebuild import (
-    _copies,
-    _directory,
-    _master_files,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _authority_apply,
-    _staging,
-    _workspace,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._state import REPLACED_DIRECTORY
+from ..module_utils import _diff
+from ..module_utils._problem import show_hosts
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible, _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._operations._backup import _snapshot_files
+from ..plugin_utils._operations._rebuild import _copies, _directory, _master_files
+from ..plugin_utils._settings import _record
+from ..plugin_utils._state._pki import _authority, _authority_apply, _staging, _workspace
+from ..plugin_utils._state._records import _files
+from ..plugin_utils._state._remote._state import REPLACED_DIRECTORY
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "allow_workspace": {"type": "bool", "default": False},

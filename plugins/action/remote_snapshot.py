@@ -9,12 +9,12 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _backups, _snapshot_origin
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _snapshots
+from ..module_utils import _diff
+from ..module_utils._etcd import _snapshot_plan
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._operations._backup import _backups, _snapshot_origin
+from ..plugin_utils._state._remote import _client, _snapshots
 
 
 class ActionModule(_base.LocalAction):

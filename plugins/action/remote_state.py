@@ -8,18 +8,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _lock_directory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import (
-    _client,
-    _remote_state,
-    _state,
-    _state_plan,
-)
+from ..module_utils import _diff
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._state._lock import _lock_directory
+from ..plugin_utils._state._records import _memory
+from ..plugin_utils._state._remote import _client, _remote_state, _state, _state_plan
 
 UNCHECKED = (
     "{pki} differs from {remote}. It was not sent, because this run has not compared it with the masters. Run backup."

@@ -8,14 +8,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _removal_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..module_utils._names import to_node_name
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._define import _bans
+from ..plugin_utils._plan._rollout import _removal_plan
+from ..plugin_utils._settings._hosts import _expulsion
+from ..plugin_utils._state._pki import _authority
 
 
 class ActionModule(_base.LocalAction):

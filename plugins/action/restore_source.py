@@ -10,11 +10,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
+from ..module_utils._etcd import _snapshot_plan
+from ..plugin_utils._action import _base
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._operations._backup import (
     _backups,
     _fitting,
     _previewed,
@@ -22,9 +22,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._ba
     _snapshot_files,
     _snapshot_origin,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _copy_fitting, _source
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _folder_owners
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _uploads
+from ..plugin_utils._operations._copy import _copy_fitting, _source
+from ..plugin_utils._state._pki import _folder_owners
+from ..plugin_utils._state._remote import _uploads
 
 # Files of the run. Ansible deletes them at its end.
 COPY_FILE = "restore.db"

@@ -12,26 +12,15 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _mask
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
-    Manifest,
-    RestoreError,
-    describe,
-    get_key,
-    get_type,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import MAX_SHOWN_PROBLEMS, strip_unprintable
-from ansible_collections.quorate.kubernetes.plugins.modules.restored_objects import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api, _arguments
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._objects import (
-    _batches,
-    _directory,
-    _plan,
-    _steps,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..module_utils import _diff, _mask
+from ..module_utils._objects._model import Manifest, RestoreError, describe, get_key, get_type
+from ..module_utils._problem import MAX_SHOWN_PROBLEMS, strip_unprintable
+from ..modules.restored_objects import ARGUMENT_SPEC
+from ..plugin_utils._action import _api, _arguments
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._operations._objects import _batches, _directory, _plan, _steps
+from ..plugin_utils._state._pki import _authority
 
 MODULE = "quorate.kubernetes.restored_objects"
 MAX_PLANS = 10

@@ -9,15 +9,15 @@ import time
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+from ..module_utils import _diff
+from ..module_utils._host_observation import Observation
+from ..module_utils._pki import _model
+from ..module_utils._problem import show_hosts
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._state._pki import (
     _archive,
     _authority,
     _authority_apply,
@@ -30,7 +30,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki imp
     _rotation_repair,
     _workspace,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
+from ..plugin_utils._state._records import _memory
 
 END = "end"
 ARGUMENT_SPEC: dict[str, Any] = {

@@ -9,21 +9,14 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe import _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import (
-    _host_plans,
-    _model,
-    _plan_file,
-    _run_plan,
-    _steps,
-    _verify,
-)
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._observe import _outdated_pods
+from ..plugin_utils._plan._rollout._rollout_plan import HostPlan
+from ..plugin_utils._plan._run import _host_plans, _model, _plan_file, _run_plan, _steps, _verify
 
 NEEDS = {
     "etcd": "etcd member",

@@ -12,18 +12,18 @@ from typing import Any, ClassVar
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _paths
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_policies
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan, _runtime_rebuild
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import (
+from ..module_utils._host import _abilities
+from ..module_utils._host_observation import Observation
+from ..module_utils._problem import show_hosts
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._observe._connections import _paths
+from ..plugin_utils._observe._preflight import _network_policies
+from ..plugin_utils._plan._rollout import _rollout_plan, _runtime_rebuild
+from ..plugin_utils._plan._run import (
     _decide,
     _host_plans,
     _identical_workers,
@@ -36,12 +36,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run impo
     _steps,
     _upgrade_scope,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import (
-    _addresses,
-    _identity,
-    _maintenance,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _inventory_records, _memory
+from ..plugin_utils._settings._hosts import _addresses, _identity, _maintenance
+from ..plugin_utils._state._records import _inventory_records, _memory
 
 MAX_SHOWN_ADDRESSES = 10
 

@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
+from ..plugin_utils._action import _api
 
 
 class ActionModule(_api.InfoAction):

@@ -10,12 +10,12 @@ import secrets
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _model, _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _smoke_report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..module_utils._smoke import _model, _objects
+from ..plugin_utils._action import _api
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._report import _smoke_report
+from ..plugin_utils._state._pki import _authority
 
 
 def build_cluster_arguments(topology: Topology, *, master: str, hosts: list[str]) -> dict[str, Any]:

@@ -13,31 +13,20 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags, _mask
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, RestoreError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _unit_arguments, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _artifact_settings, _binaries
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _backups,
-    _encryption,
-    _progress,
-    _snapshot,
-    _snapshot_files,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._objects import (
-    _batches,
-    _directory,
-    _selection,
-    _values,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _value_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _uploads
+from ..module_utils import _go_flags, _mask
+from ..module_utils._artifacts._plan import ArtifactError
+from ..module_utils._objects._model import Manifest, RestoreError
+from ..module_utils._problem import strip_unprintable, to_one_line
+from ..plugin_utils._action import _arguments, _host_action
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._formats import _unit_arguments, _x509
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._define import _artifact_settings, _binaries
+from ..plugin_utils._operations._backup import _backups, _encryption, _progress, _snapshot, _snapshot_files
+from ..plugin_utils._operations._objects import _batches, _directory, _selection, _values
+from ..plugin_utils._settings._variables import _expressions, _value_checks
+from ..plugin_utils._state._remote import _client, _uploads
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_backups.ARGUMENT_SPEC,

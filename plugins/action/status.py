@@ -13,22 +13,17 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import get_field
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _contact
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import (
-    _ansible,
-    _git,
-    _inventory_sources,
-    _local,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _timers
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
+from ..module_utils import _go_flags
+from ..module_utils._names import index_by_node_name
+from ..module_utils._pki import _model as _pki_model
+from ..module_utils._symptoms._model import get_field
+from ..plugin_utils._action import _base, _contact
+from ..plugin_utils._common import _ansible, _git, _inventory_sources, _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._operations._backup import _snapshot_files
+from ..plugin_utils._report import _timers
+from ..plugin_utils._report._status import (
     _hardening,
     _page,
     _parse,
@@ -37,20 +32,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     _text,
     _unfinished_runs,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _model as _status_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._report_types import StatusReport
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import BROKEN, HEALTHY, WARNING
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _pool_settings,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _rotation,
-    _rotation_repair,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _plan as _pki_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _inventory_records, _memory
+from ..plugin_utils._report._status import _model as _status_model
+from ..plugin_utils._report._status._report_types import StatusReport
+from ..plugin_utils._report._status._terms import BROKEN, HEALTHY, WARNING
+from ..plugin_utils._settings._variables import _expressions, _pool_settings
+from ..plugin_utils._state._pki import _authority, _rotation, _rotation_repair
+from ..plugin_utils._state._pki import _plan as _pki_plan
+from ..plugin_utils._state._records import _inventory_records, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "backup_days": {"type": "int", "default": 7},
@@ -167,7 +155,7 @@ def _judge_kubeadm_files(
     if not any(results.values()):
         return {}
     # Only adopted clusters load it.
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption import _kubeadm_files
+    from ..plugin_utils._operations._adoption import _kubeadm_files
 
     reports = {name: _kubeadm_files.parse_report(result) for name, result in results.items() if result}
     return {name: sorted(set(_kubeadm_files.find_warnings(report, store, now=now))) for name, report in reports.items()}

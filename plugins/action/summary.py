@@ -10,22 +10,17 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _contact
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _inventory_sources
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import (
-    _applications,
-    _journal,
-    _new_hosts,
-    _run_folder,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe import _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _gate, _run_plan, _window
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _summary, _timers, _window_report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _maintenance
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial, _version_reach
+from ..module_utils._problem import show_hosts
+from ..plugin_utils._action import _base, _contact
+from ..plugin_utils._common import _inventory_sources
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._common._run_files import _applications, _journal, _new_hosts, _run_folder
+from ..plugin_utils._observe import _outdated_pods
+from ..plugin_utils._plan._run import _gate, _run_plan, _window
+from ..plugin_utils._report import _summary, _timers, _window_report
+from ..plugin_utils._settings._hosts import _maintenance
+from ..plugin_utils._settings._versions import _trial, _version_reach
 
 DONE = "done"
 """The file in the folder of the run with the lines that tasks have noted."""

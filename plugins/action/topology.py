@@ -15,29 +15,16 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
-    MAX_SHOWN_PROBLEMS,
-    NOT_CONTACTED,
-    Effect,
-    Problem,
-    format_warnings,
-    merge,
-    render,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import (
-    _ansible,
-    _awx,
-    _inventory_sources,
-    _local,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Remote
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _checks as _addon_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _runtime_rebuild
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _model, _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _application_checks, _topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import (
+from ..module_utils._problem import MAX_SHOWN_PROBLEMS, NOT_CONTACTED, Effect, Problem, format_warnings, merge, render
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible, _awx, _inventory_sources, _local
+from ..plugin_utils._common._facts._cluster_topology import Remote
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._operations._addons import _checks as _addon_checks
+from ..plugin_utils._plan._rollout import _runtime_rebuild
+from ..plugin_utils._plan._run import _decide, _model, _run_plan
+from ..plugin_utils._settings import _application_checks, _topology
+from ..plugin_utils._settings._hosts import (
     _cloud_names,
     _group_checks,
     _host_checks,
@@ -46,16 +33,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._host
     _partial_answers,
     _pool_checks,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _inventory_check
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import GROUPS, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _dns_port, _network_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import (
-    _flag_checks,
-    _ineffective_settings,
-    _partial_values,
-    _schema_checks,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
+from ..plugin_utils._settings._manifests import _inventory_check
+from ..plugin_utils._settings._model import GROUPS, Inventory
+from ..plugin_utils._settings._network import _dns_port, _network_checks
+from ..plugin_utils._settings._programs import _flag_checks, _ineffective_settings, _partial_values, _schema_checks
+from ..plugin_utils._settings._variables import (
     _drain_settings,
     _expressions,
     _pool_settings,
@@ -66,25 +48,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._vari
     _unread_sources,
     _value_checks,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import (
-    _trial,
-    _trial_checks,
-    _version_checks,
-    _version_reach,
-    _versions,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state import _state_directory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _run_lock, _waiting
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive, _authority, _ca_check
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
-    _files,
-    _inventory_records,
-    _memory,
-    _pins,
-    _scale_record,
-    _version_record,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _pki_summary
+from ..plugin_utils._settings._versions import _trial, _trial_checks, _version_checks, _version_reach, _versions
+from ..plugin_utils._state import _state_directory
+from ..plugin_utils._state._lock import _run_lock, _waiting
+from ..plugin_utils._state._pki import _archive, _authority, _ca_check
+from ..plugin_utils._state._records import _files, _inventory_records, _memory, _pins, _scale_record, _version_record
+from ..plugin_utils._state._witness import _pki_summary
 
 _expressions.preload_roles()
 
@@ -228,7 +197,7 @@ def _check_copy(parsed: _reader.ParsedInventory, arguments: Mapping[str, Any], *
     if parsed.problems or not _makes_copy(inventory, arguments):
         return []
     # Other runs should not pay for loading this code.
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _checks
+    from ..plugin_utils._operations._copy import _checks
 
     return _checks.find_problems(inventory, directory=directory)
 
@@ -242,7 +211,7 @@ def _fetch_from_backup_storage(
     if not any(inventory.get_setting(name) for name in names):
         return {}, [], []
     # A run without a backup storage should not pay for loading this code.
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _remote_state
+    from ..plugin_utils._state._remote import _remote_state
 
     return _remote_state.fetch(
         parsed, directory=directory, other_passphrases=_list_other_passphrases(parsed, arguments)

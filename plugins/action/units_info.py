@@ -12,10 +12,10 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._diagnosis import _answers
+from ..plugin_utils._action import _host_action
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._operations._diagnosis import _answers
 
 ANSWER_SECONDS = 180
 

@@ -8,17 +8,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import (
-    _host_plans,
-    _run_plan,
-    _upgrade_scope,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _apis
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _drain_settings
+from ..module_utils._pools._model import POOL
+from ..plugin_utils._action import _api
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._plan._run import _host_plans, _run_plan, _upgrade_scope
+from ..plugin_utils._settings._upstream import _apis
+from ..plugin_utils._settings._variables import _drain_settings
 
 DRAIN_VARIABLES = {"force": "workers_drain_unmanaged", "delete_emptydir_data": "workers_drain_emptydir"}
 

@@ -9,15 +9,15 @@ import os
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _user_data
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _templates
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets
+from ..module_utils import _diff
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _git, _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._operations._pools import _user_data
+from ..plugin_utils._settings._variables import _templates
+from ..plugin_utils._state._pki import _authority, _pool_secrets
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "directory": {"type": "path", "required": True},

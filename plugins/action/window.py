@@ -13,12 +13,12 @@ from typing import Any, ClassVar
 
 from ansible.errors import AnsibleConnectionFailure
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _postpone, _run_plan, _window
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _window_report
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _empty_values, _window_end
+from ..module_utils._problem import show, show_hosts
+from ..plugin_utils._action import _base
+from ..plugin_utils._common import _local
+from ..plugin_utils._plan._run import _postpone, _run_plan, _window
+from ..plugin_utils._report import _window_report
+from ..plugin_utils._settings._values import _empty_values, _window_end
 
 
 def _read_end(arguments: Mapping[str, Any], *, start: datetime.datetime) -> datetime.datetime:

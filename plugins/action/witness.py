@@ -11,33 +11,19 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
-    _arguments,
-    _base,
-    _contact,
-    _host_action,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _awx, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _tokens
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _holder, _lock_directory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
-    _applied,
-    _files,
-    _memory,
-    _version_record,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import (
-    _former_cluster,
-    _host_report,
-    _validation,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
+from ..plugin_utils._action import _arguments, _base, _contact, _host_action
+from ..plugin_utils._common import _ansible, _awx, _local
+from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._operations._backup import _snapshot_files
+from ..plugin_utils._plan._run import _run_plan
+from ..plugin_utils._settings import _record
+from ..plugin_utils._settings._hosts import _tokens
+from ..plugin_utils._state._lock import _holder, _lock_directory
+from ..plugin_utils._state._records import _applied, _files, _memory, _version_record
+from ..plugin_utils._state._witness import _former_cluster, _host_report, _validation
+from ..plugin_utils._state._witness._finding import Kind
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "again": {"type": "bool", "default": False},

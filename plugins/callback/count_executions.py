@@ -43,13 +43,9 @@ from typing import Any, TypedDict
 
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _executions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files._executions import (
-    COMMAND,
-    MODULE,
-    REPEAT,
-)
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._run_files import _executions
+from ..plugin_utils._common._run_files._executions import COMMAND, MODULE, REPEAT
 
 ON_CONTROL_NODE = frozenset(
     {

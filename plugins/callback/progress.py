@@ -42,10 +42,10 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _contact
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _new_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _run_report, _summary
+from ..plugin_utils._action import _contact
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._run_files import _journal, _new_hosts
+from ..plugin_utils._report import _run_report, _summary
 
 
 def _identify_task(result: Any) -> tuple[str, str]:

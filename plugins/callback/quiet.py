@@ -26,7 +26,7 @@ from typing import Any
 
 from ansible.plugins.callback.default import CallbackModule as DefaultCallback
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ..plugin_utils._common import _ansible
 
 
 class CallbackModule(DefaultCallback):

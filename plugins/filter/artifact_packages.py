@@ -42,8 +42,8 @@ _value:
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import USER_DEFINED
+from ..module_utils import _component_table
+from ..module_utils._artifacts._plan import USER_DEFINED
 
 
 def artifact_packages(

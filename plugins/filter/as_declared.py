@@ -33,8 +33,8 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._value_reader import VariableError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ..plugin_utils._settings._values._value_reader import VariableError
+from ..plugin_utils._settings._variables import _expressions
 
 
 def as_declared(_input: Any, name: str) -> Any:

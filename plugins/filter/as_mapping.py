@@ -26,7 +26,7 @@ options:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._text_values import as_mapping
+from ..plugin_utils._settings._values._text_values import as_mapping
 
 
 class FilterModule:

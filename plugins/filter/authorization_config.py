@@ -39,8 +39,8 @@ _value:
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
+from ..plugin_utils._settings._hosts import _expulsion
+from ..plugin_utils._state._expulsion import _authorization
 
 
 def authorization_config(_input: Collection[str], *, unreachable: str) -> dict[str, Any]:

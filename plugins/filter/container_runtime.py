@@ -52,8 +52,8 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _container_runtime
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ..plugin_utils._common._formats import _container_runtime
+from ..plugin_utils._common._plain import to_plain
 
 
 def container_runtime(

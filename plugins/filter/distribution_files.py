@@ -27,9 +27,9 @@ options:
 from collections.abc import Callable, Collection
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._files import STATE_DIRECTORY
+from ..module_utils import _component_table
+from ..module_utils._components._model import UNIT_DIRECTORY
+from ..module_utils._host._files import STATE_DIRECTORY
 
 # Not imported from _components/_observe.py, because every run would then load the code that observes a host.
 RECORDS = f"{STATE_DIRECTORY}/components"

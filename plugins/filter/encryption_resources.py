@@ -32,7 +32,7 @@ options:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ..plugin_utils._common._plain import to_plain
 
 EVERYTHING = "*.*"
 

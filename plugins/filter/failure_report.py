@@ -39,10 +39,10 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _failure, _restarts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._report import _failure, _restarts
+from ..plugin_utils._settings._versions import _trial
 
 
 def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:

@@ -53,7 +53,7 @@ options:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _replacement
+from ..plugin_utils._settings._hosts import _replacement
 
 
 def healing_report(

@@ -31,8 +31,8 @@ options:
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _history
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._state._lock import _history
 
 
 def history_report(_input: Sequence[Any], *, most: int) -> list[str]:

@@ -45,11 +45,11 @@ options:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _system_packages
+from ..module_utils import _firewall
+from ..module_utils._host_observation import Observation
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._observe._preflight import _fitness
+from ..plugin_utils._settings import _system_packages
 
 
 def host_preparation(

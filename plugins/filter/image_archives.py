@@ -35,9 +35,9 @@ options:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
+from ..module_utils import _version
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._settings._versions import _versions
 
 
 def image_archives(_input: Topology, *, host: str, further: bool = False) -> list[str]:

@@ -48,7 +48,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _standalone
+from ..plugin_utils._define import _standalone
 
 
 def kubeconfig(

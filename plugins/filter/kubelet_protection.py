@@ -40,7 +40,7 @@ options:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _node_protection
+from ..plugin_utils._settings._programs import _node_protection
 
 
 def kubelet_protection(

@@ -42,9 +42,9 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._text_values import as_mapping
+from ..module_utils import _settings
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._settings._values._text_values import as_mapping
 
 
 def merge_settings(_input: Mapping[str, Any], *layers: Any) -> dict[str, Any]:

@@ -35,7 +35,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
+from ..module_utils import _names
 
 
 def node_name(_input: str) -> str:

@@ -34,7 +34,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host
+from ..plugin_utils._common._facts._cluster_topology import Host
 
 ROLE_LABELS = {"master": "node-role.kubernetes.io/control-plane", "worker": "node-role.kubernetes.io/worker"}
 

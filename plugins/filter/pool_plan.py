@@ -45,8 +45,8 @@ options:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Pool
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ..plugin_utils._common._facts._cluster_topology import Pool
+from ..plugin_utils._common._plain import to_plain
 
 
 def pool_plan(
@@ -59,7 +59,7 @@ def pool_plan(
     new_canaries: bool = False,
 ) -> dict[str, Any]:
     # Ansible loads all filters of a collection at once, also in a run without pools.
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _update_plan
+    from ..plugin_utils._operations._pools import _update_plan
 
     return _update_plan.plan(
         to_plain(_input),

@@ -41,7 +41,7 @@ _value:
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._facts._cluster_topology import Topology
 
 
 def reachable_master(_input: Topology, groups: Sequence[str]) -> str:

@@ -36,11 +36,8 @@ options:
 from collections.abc import Callable, Collection
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _reservations
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import (
-    MEBIBYTES_PLACEHOLDER,
-    MILLICORES_PLACEHOLDER,
-)
+from ..module_utils import _reservations
+from ..module_utils._pools._model import MEBIBYTES_PLACEHOLDER, MILLICORES_PLACEHOLDER
 
 PROCESS_IDS = 1000
 

@@ -25,8 +25,8 @@ options:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _standalone
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._define import _standalone
 
 
 def standalone_access(_input: Topology) -> list[dict[str, Any]]:

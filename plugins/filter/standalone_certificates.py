@@ -30,7 +30,7 @@ options:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _standalone
+from ..plugin_utils._define import _standalone
 
 
 def standalone_certificates(_input: Mapping[str, Any], *, node: str) -> dict[str, list[Any]]:

@@ -61,7 +61,7 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _standalone
+from ..plugin_utils._define import _standalone
 
 
 def standalone_components(

@@ -46,9 +46,9 @@ options:
 from collections.abc import Callable, Collection, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _ports
+from ..module_utils import _component_table
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._settings._network import _ports
 
 
 def tls_ports(

@@ -35,7 +35,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _toml
+from ..plugin_utils._common._formats import _toml
 
 
 def to_toml(_input: Mapping[str, Any]) -> str:

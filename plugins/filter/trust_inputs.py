@@ -30,7 +30,7 @@ options:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.filter.trusted_cas import trusted_cas
+from .trusted_cas import trusted_cas
 
 
 def trust_inputs(_input: Any, directory: str) -> list[dict[str, str]]:

@@ -25,8 +25,8 @@ options:
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.filter.as_declared import as_declared
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _trusted_cas
+from ..plugin_utils._settings._values import _trusted_cas
+from .as_declared import as_declared
 
 
 def trusted_cas(_input: Any) -> dict[str, str]:

@@ -41,8 +41,8 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _unit_arguments
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _repeated_flags
+from ..plugin_utils._common._formats import _unit_arguments
+from ..plugin_utils._settings._upstream import _repeated_flags
 
 
 def unit_arguments(_input: Mapping[str, Any]) -> str:

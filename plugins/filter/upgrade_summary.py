@@ -43,9 +43,9 @@ import dataclasses
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _restarts
+from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._report import _restarts
 
 
 def upgrade_summary(_input: Topology, hostvars: Mapping[str, Any]) -> dict[str, Any]:

@@ -56,8 +56,8 @@ def upload_config(
     proxy: Mapping[str, Any] | None = None,
 ) -> str:
     # Each run loads all filters, and one without a backup storage should not pay for this code.
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _container_runtime
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _uploads
+    from ..plugin_utils._common._formats import _container_runtime
+    from ..plugin_utils._state._remote import _uploads
 
     environment = _container_runtime.build_proxy_environment(proxy or {})
     config = _uploads.build_config(_input, path=path, member=member, key=key, keep=int(keep), proxy=environment)

@@ -29,8 +29,8 @@ options:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _volume_report
+from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._plan._rollout import _volume_report
 
 
 def volume_lines(_input: Mapping[str, Any], hosts: Sequence[str]) -> str:

@@ -46,9 +46,9 @@ import yaml
 from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin, Constructable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from ..module_utils._host import _host, _http
+from ..module_utils._kubernetes import _client, _node_plan
+from ..module_utils._pools import _model
 
 
 def _connect(kubeconfig: Path) -> _client.Client:

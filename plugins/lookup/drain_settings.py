@@ -39,12 +39,9 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._value_reader import VariableError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _drain_settings,
-    _expressions,
-)
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._settings._values._value_reader import VariableError
+from ..plugin_utils._settings._variables import _drain_settings, _expressions
 
 
 def _describe_batch(settings: _drain_settings.DrainSettings, names: list[str]) -> dict[str, Any]:

@@ -20,9 +20,9 @@ from typing import Any, Optional
 from ansible.plugins.lookup import LookupBase
 from ansible.utils.display import Display
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _drain_settings
+from ..plugin_utils._common._run_files import _run_folder
+from ..plugin_utils._plan._run import _run_plan
+from ..plugin_utils._settings._variables import _drain_settings
 
 
 class LookupModule(LookupBase):

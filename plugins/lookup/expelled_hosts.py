@@ -53,10 +53,10 @@ from typing import Any, Optional
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..plugin_utils._common import _local
+from ..plugin_utils._define import _bans
+from ..plugin_utils._settings import _record
+from ..plugin_utils._state._pki import _authority
 
 
 class LookupModule(LookupBase):

@@ -64,10 +64,10 @@ from typing import Any, Optional
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _snapshot_keys
+from ..plugin_utils._common import _local
+from ..plugin_utils._common._formats import _x509
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._state._pki import _authority, _snapshot_keys
 
 TERMS = {
     "service_account_key": _authority.SIGNING_KEY,

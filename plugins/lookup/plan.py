@@ -35,10 +35,10 @@ from typing import Any, Optional
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _contact
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan, _steps
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _memory
+from ..plugin_utils._action import _contact
+from ..plugin_utils._common import _ansible
+from ..plugin_utils._plan._run import _run_plan, _steps
+from ..plugin_utils._state._records import _memory
 
 FROM_THE_BEGINNING = (
     "Nothing was changed, because --start-at-task leaves out the tasks that check the cluster and plan the run. Run the playbook from its beginning: it "

@@ -26,7 +26,7 @@ from typing import Any, Optional
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _program
+from ..plugin_utils._operations._pools import _program
 
 
 def list_files(directory: str) -> list[dict[str, Any]]:

@@ -41,7 +41,7 @@ from typing import Any, Optional
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_files
+from ..plugin_utils._operations._backup import _snapshot_files
 
 
 class LookupModule(LookupBase):

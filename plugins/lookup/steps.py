@@ -39,8 +39,8 @@ from typing import Any, Optional
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _host_plans, _run_plan, _steps
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._plan._run import _host_plans, _run_plan, _steps
 
 HOST_FILTER_TASKS = {"role": "quorate.kubernetes.cluster", "tasks": "step"}
 """The task file that includes a step for its hosts, and skips it for the other hosts of the play."""

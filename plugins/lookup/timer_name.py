@@ -44,8 +44,8 @@ from typing import Any, Optional
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _timers
+from ..module_utils._host import _host
+from ..plugin_utils._report import _timers
 
 
 class LookupModule(LookupBase):

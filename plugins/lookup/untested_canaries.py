@@ -26,8 +26,8 @@ from typing import Any, Optional
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import get_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
+from ..plugin_utils._common._facts._cluster_topology import get_topology
+from ..plugin_utils._plan._run import _run_plan
 
 
 class LookupModule(LookupBase):

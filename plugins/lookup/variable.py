@@ -39,9 +39,9 @@ from typing import Any, Optional
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._value_reader import VariableError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._settings._values._value_reader import VariableError
+from ..plugin_utils._settings._variables import _expressions
 
 
 class LookupModule(LookupBase):

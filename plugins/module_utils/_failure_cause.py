@@ -12,7 +12,7 @@ import json
 import re
 from collections.abc import Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
+from ._problem import strip_unprintable
 
 MAX_LINES = 15
 MAX_CAUSES = 5

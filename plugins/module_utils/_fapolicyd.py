@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import SCRIPT_DIRECTORY
+from ._component_table import SCRIPT_DIRECTORY
 
 SERVICE = "fapolicyd"
 SETTINGS_FILE = "/etc/fapolicyd/fapolicyd.conf"

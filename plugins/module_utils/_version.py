@@ -9,7 +9,7 @@ import dataclasses
 import re
 from collections.abc import Iterable, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from . import _component_table
 
 PATTERN = re.compile(
     r"(?P<major>0|[1-9][0-9]*)\.(?P<minor>0|[1-9][0-9]*)\.(?P<patch>0|[1-9][0-9]*)(-(?P<pre>[0-9A-Za-z.-]+))?"

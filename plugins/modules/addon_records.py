@@ -54,20 +54,11 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _expiring_jobs,
-    _manifests_plan,
-    _readiness,
-    _refused_pods,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
-    ObjectIdentity,
-    ObjectStep,
-)
+from ..module_utils import _module
+from ..module_utils._addons import _model, _observe
+from ..module_utils._host import _polling
+from ..module_utils._kubernetes import _client, _expiring_jobs, _manifests_plan, _readiness, _refused_pods
+from ..module_utils._kubernetes._manifests_plan import ObjectIdentity, ObjectStep
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

@@ -76,10 +76,10 @@ EXAMPLES = r"""
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._adopted_host import AdoptedHost
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
+from ..module_utils import _diff, _module
+from ..module_utils._adoption import _model
+from ..module_utils._adoption._adopted_host import AdoptedHost
+from ..module_utils._host import _files, _host, _units
 
 PLANNERS = {
     "begun": AdoptedHost.plan_begin,

@@ -63,10 +63,10 @@ EXAMPLES = r"""
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._adopted_objects import AdoptedObjects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ..module_utils import _diff, _module
+from ..module_utils._adoption._adopted_objects import AdoptedObjects
+from ..module_utils._host import _polling
+from ..module_utils._kubernetes import _client
 
 STATES = {
     "vacated": AdoptedObjects.remove_daemon_pods,

@@ -40,9 +40,9 @@ EXAMPLES = r"""
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ..module_utils import _module
+from ..module_utils._host import _files, _host
+from ..module_utils._kubernetes import _client
 
 CONFIG_MAP = "kube-root-ca.crt"
 KEY = "ca.crt"

@@ -62,10 +62,10 @@ from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _api_servers
+from ..module_utils import _module, _version
+from ..module_utils._components import _model, _observe
+from ..module_utils._host import _files, _host, _http
+from ..module_utils._kubernetes import _api_servers
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "at_least": {"type": "str"},

@@ -64,16 +64,10 @@ import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _downtime,
-    _replicas,
-    _surge,
-    _volumes,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._replicas import Workload
+from ..module_utils import _module
+from ..module_utils._kubernetes import _client, _downtime, _replicas, _surge, _volumes
+from ..module_utils._kubernetes._model import KubernetesObject
+from ..module_utils._kubernetes._replicas import Workload
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

@@ -215,9 +215,9 @@ from typing import Any
 
 from ansible.module_utils.urls import open_url
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _apply, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from ..module_utils import _module
+from ..module_utils._artifacts import _apply, _observe
+from ..module_utils._host import _files, _host
 
 LOW_PRIORITY = 15
 """Nice level for unpacking, of at most 19."""

@@ -41,8 +41,8 @@ import re
 from collections.abc import Collection, Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ..module_utils import _component_table, _module
+from ..module_utils._problem import to_one_line
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "apis": {"type": "list", "elements": "dict", "required": True},

@@ -65,9 +65,9 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _apt, _dnf, _model
+from ..module_utils import _diff, _module
+from ..module_utils._host import _files, _host
+from ..module_utils._packages import _apt, _dnf, _model
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "archive": {"type": "path"},

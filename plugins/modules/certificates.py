@@ -228,9 +228,9 @@ EXAMPLES = r"""
 import dataclasses
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply, _model, _observe
+from ..module_utils import _module
+from ..module_utils._host import _files, _host
+from ..module_utils._pki import _apply, _model, _observe
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "certificates": {

@@ -172,18 +172,12 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _observe as _addons
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client as _etcd_client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _api_servers,
-    _cluster_state,
-    _lease,
-    _pod_events,
-    _readiness,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client as _kubernetes_client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe, _reader
+from ..module_utils import _module
+from ..module_utils._addons import _observe as _addons
+from ..module_utils._etcd import _client as _etcd_client
+from ..module_utils._kubernetes import _api_servers, _cluster_state, _lease, _pod_events, _readiness
+from ..module_utils._kubernetes import _client as _kubernetes_client
+from ..module_utils._symptoms import _observe, _reader
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_kubernetes_client.API_OPTIONS,

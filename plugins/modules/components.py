@@ -231,9 +231,9 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _model, _observe, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from ..module_utils import _module
+from ..module_utils._components import _apply, _model, _observe, _plan
+from ..module_utils._host import _files, _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "components": {

@@ -49,10 +49,10 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _units
+from ..module_utils import _module
+from ..module_utils._components import _model, _observe
+from ..module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
+from ..module_utils._host import _host, _units
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "names": {"type": "list", "elements": "str"},

@@ -97,9 +97,9 @@ EXAMPLES = r"""
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._connections import _attempts, _model, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _temporary_listeners
+from ..module_utils import _module
+from ..module_utils._connections import _attempts, _model, _observe
+from ..module_utils._host import _files, _host, _temporary_listeners
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "stage": {"type": "str", "choices": ["ports", "network"], "required": True},

@@ -47,8 +47,8 @@ EXAMPLES = r"""
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ..module_utils import _module
+from ..module_utils._kubernetes import _client
 
 STORED_AS = {
     "endpoints": "services/endpoints",

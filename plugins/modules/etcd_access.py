@@ -118,9 +118,9 @@ plan:
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _access_plan, _client, _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ..module_utils import _module
+from ..module_utils._etcd import _access_plan, _client, _model
+from ..module_utils._host import _host
 
 MAX_PROCESSES = 8
 """How many etcdctl processes run at the same time."""

@@ -74,16 +74,9 @@ import shutil
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _failure_cause, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
-    _client,
-    _data_copy,
-    _log_end,
-    _model,
-    _observe,
-    _snapshot_plan,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from ..module_utils import _failure_cause, _module
+from ..module_utils._etcd import _client, _data_copy, _log_end, _model, _observe, _snapshot_plan
+from ..module_utils._host import _files, _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,

@@ -87,16 +87,10 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
-    _client,
-    _data_copy,
-    _drill_plan,
-    _model,
-    _snapshot_plan,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SnapshotError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _throwaway
+from ..module_utils import _diff, _module
+from ..module_utils._etcd import _client, _data_copy, _drill_plan, _model, _snapshot_plan
+from ..module_utils._etcd._snapshot_plan import SnapshotError
+from ..module_utils._host import _files, _host, _throwaway
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,

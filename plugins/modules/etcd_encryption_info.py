@@ -30,8 +30,8 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model
+from ..module_utils import _module
+from ..module_utils._etcd import _client, _model
 
 KUBERNETES_PREFIX = "/registry/"
 PAGE_SIZE = 500

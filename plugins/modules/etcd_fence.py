@@ -32,9 +32,9 @@ EXAMPLES = r"""
 import json
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ..module_utils import _diff, _module
+from ..module_utils._etcd import _client, _model
+from ..module_utils._host import _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,

@@ -104,9 +104,9 @@ alarms:
 
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _damage, _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ..module_utils import _module
+from ..module_utils._etcd import _client, _damage, _model
+from ..module_utils._host import _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,

@@ -98,15 +98,9 @@ cluster:
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
-    _client,
-    _maintenance_plan,
-    _member_plan,
-    _model,
-    _quorum,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ..module_utils import _module
+from ..module_utils._etcd import _client, _maintenance_plan, _member_plan, _model, _quorum
+from ..module_utils._host import _host
 
 WHEN_CHOICES = ["needed", "always", "never"]
 ARGUMENT_SPEC: dict[str, Any] = {

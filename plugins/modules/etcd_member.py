@@ -169,18 +169,11 @@ import os
 from collections.abc import Callable
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _crash_loops
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
-    _client,
-    _damage,
-    _member_plan,
-    _model,
-    _quorum,
-    _snapshot_plan,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
+from ..module_utils import _diff, _module
+from ..module_utils._components import _crash_loops
+from ..module_utils._components._model import CRASH_LOOP
+from ..module_utils._etcd import _client, _damage, _member_plan, _model, _quorum, _snapshot_plan
+from ..module_utils._host import _files, _host, _units
 
 OPERATIONS = {"learner": "Adding", "present": "Promoting", "absent": "Removing", "cleared": "Clearing"}
 ARGUMENT_SPEC: dict[str, Any] = {

@@ -147,11 +147,11 @@ cluster:
 import dataclasses
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _crash_loops
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _member_plan, _model, _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _polling
+from ..module_utils import _module
+from ..module_utils._components import _crash_loops
+from ..module_utils._components._model import CRASH_LOOP
+from ..module_utils._etcd import _client, _member_plan, _model, _quorum
+from ..module_utils._host import _host, _polling
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,

@@ -176,9 +176,9 @@ import os
 import shutil
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space, _module, _timestamp
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _log, _model, _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
+from ..module_utils import _disk_space, _module, _timestamp
+from ..module_utils._etcd import _client, _log, _model, _snapshot_plan
+from ..module_utils._host import _files, _host, _units
 
 # With this file of the former cluster, upload_snapshot.py would delete its uploads.
 FIRST_UPLOAD_FILE = ".first-upload"

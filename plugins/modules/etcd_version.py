@@ -68,9 +68,9 @@ advice:
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model, _version_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ..module_utils import _module, _version
+from ..module_utils._etcd import _client, _model, _version_plan
+from ..module_utils._host import _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,

@@ -79,9 +79,9 @@ from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply, _exposure
+from ..module_utils import _diff, _module
+from ..module_utils._host import _polling
+from ..module_utils._kubernetes import _client, _drain_apply, _exposure
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

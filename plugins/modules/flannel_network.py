@@ -50,12 +50,12 @@ EXAMPLES = r"""
 import json
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model as _network_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _store
+from ..module_utils import _module
+from ..module_utils._etcd import _client, _model
+from ..module_utils._host import _host
+from ..module_utils._kubernetes import _flannel
+from ..module_utils._node_network import _model as _network_model
+from ..module_utils._node_network import _store
 
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,

@@ -29,8 +29,8 @@ EXAMPLES = r"""
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _history_files, _host
+from ..module_utils import _module
+from ..module_utils._host import _history_files, _host
 
 ARGUMENT_SPEC: dict[str, Any] = {"number": {"type": "int", "default": 20}}
 

@@ -181,12 +181,12 @@ import time
 from collections.abc import Collection, Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _observe as _addons_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _observe as _adoption_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+from ..module_utils import _module
+from ..module_utils._addons import _observe as _addons_observe
+from ..module_utils._adoption import _observe as _adoption_observe
+from ..module_utils._artifacts import _compression
+from ..module_utils._artifacts import _observe as _artifacts_observe
+from ..module_utils._components import (
     _data_directories,
     _installed,
     _lost_address,
@@ -196,28 +196,16 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _runtime_damage,
     _token_issuers,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
-    _abilities,
-    _apparmor,
-    _files,
-    _host,
-    _platform,
-    _system,
-    _trust_store,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _network_observe,
-    _pod_network,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _pod_dns, _shortages
+from ..module_utils._components import _observe as _components_observe
+from ..module_utils._etcd import _observe as _etcd_observe
+from ..module_utils._host import _abilities, _apparmor, _files, _host, _platform, _system, _trust_store
+from ..module_utils._kubernetes import _client, _network_observe, _pod_network
+from ..module_utils._kubernetes import _observe as _kubernetes_observe
+from ..module_utils._pki import _observe as _pki_observe
+from ..module_utils._symptoms import _pod_dns, _shortages
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Report
+    from ..module_utils._host_observation import Report
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "commands": {"type": "list", "elements": "str", "default": []},

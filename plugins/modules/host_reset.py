@@ -83,10 +83,10 @@ import time
 from contextlib import ExitStack
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _trust_store
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_apply, _reset_plan
+from ..module_utils import _diff, _module
+from ..module_utils._components import _observe
+from ..module_utils._host import _files, _host, _trust_store
+from ..module_utils._reset import _host_reset, _reset_apply, _reset_plan
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "delete_data": {"type": "bool", "default": False},

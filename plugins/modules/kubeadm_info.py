@@ -42,9 +42,9 @@ EXAMPLES = r"""
 import os
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _mask, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ..module_utils import _mask, _module
+from ..module_utils._adoption import _survey_host
+from ..module_utils._host import _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "mask": {"type": "str", "no_log": True},

@@ -215,9 +215,9 @@ import socket
 from collections.abc import Collection, Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _polling
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+from ..module_utils import _module
+from ..module_utils._host import _host, _polling
+from ..module_utils._kubernetes import (
     _client,
     _crd_changes,
     _dry_run,

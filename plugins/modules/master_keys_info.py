@@ -41,9 +41,9 @@ EXAMPLES = r"""
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _mask, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _observe
+from ..module_utils import _mask, _module
+from ..module_utils._host import _files, _host
+from ..module_utils._kubernetes import _client, _observe
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "mask": {"type": "str", "no_log": True},

@@ -298,8 +298,8 @@ import contextlib
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+from ..module_utils import _module
+from ..module_utils._kubernetes import (
     _client,
     _cloud_plan,
     _drain_apply,

@@ -108,8 +108,8 @@ executions:
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan, _volumes
+from ..module_utils import _module
+from ..module_utils._kubernetes import _client, _node_plan, _volumes
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

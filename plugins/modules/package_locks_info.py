@@ -29,9 +29,9 @@ EXAMPLES = r"""
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
+from ..module_utils import _module
+from ..module_utils._host import _host
+from ..module_utils._packages import _locks
 
 ARGUMENT_SPEC: dict[str, Any] = {"wait": {"type": "float", "default": 0}}
 

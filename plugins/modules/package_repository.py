@@ -69,9 +69,9 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _platform
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _apt, _dnf, _model
+from ..module_utils import _module
+from ..module_utils._host import _host, _platform
+from ..module_utils._packages import _apt, _dnf, _model
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "architectures": {"type": "list", "elements": "str", "default": []},

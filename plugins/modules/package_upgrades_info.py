@@ -27,9 +27,9 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _apt, _dnf, _model
+from ..module_utils import _module
+from ..module_utils._host import _host
+from ..module_utils._packages import _apt, _dnf, _model
 
 
 def plan_upgrade(work: Path) -> list[_model.PackageChange]:

@@ -58,10 +58,10 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model, _release_plan
+from ..module_utils import _diff, _module
+from ..module_utils._host import _polling
+from ..module_utils._kubernetes import _client, _node_plan
+from ..module_utils._pools import _model, _release_plan
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

@@ -59,10 +59,10 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _restored_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
+from ..module_utils import _diff, _module
+from ..module_utils._host import _polling
+from ..module_utils._kubernetes import _client, _restored_plan
+from ..module_utils._smoke import _dns
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

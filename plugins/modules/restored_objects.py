@@ -68,15 +68,11 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _mask, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _polling
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import _apply, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
-    RestoreError,
-    describe,
-    get_volume_name,
-)
+from ..module_utils import _mask, _module
+from ..module_utils._host import _polling
+from ..module_utils._kubernetes import _client
+from ..module_utils._objects import _apply, _observe
+from ..module_utils._objects._model import RestoreError, describe, get_volume_name
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

@@ -38,8 +38,8 @@ import socket
 import ssl
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module, _pem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
+from ..module_utils import _module, _pem
+from ..module_utils._host import _files, _host, _http
 
 POLL_SECONDS = 1.0
 TIMEOUT = 5.0

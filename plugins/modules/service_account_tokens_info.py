@@ -42,8 +42,8 @@ import base64
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _tokens
+from ..module_utils import _duration, _go_flags, _module
+from ..module_utils._kubernetes import _client, _tokens
 
 MAX_EXPIRATION_FLAG = "service-account-max-token-expiration"
 EXTEND_EXPIRATION_FLAG = "service-account-extend-token-expiration"

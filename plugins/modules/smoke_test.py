@@ -101,9 +101,9 @@ EXAMPLES = r"""
 import dataclasses
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _checks, _dns, _model
+from ..module_utils import _module
+from ..module_utils._kubernetes import _client
+from ..module_utils._smoke import _checks, _dns, _model
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

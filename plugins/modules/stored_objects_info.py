@@ -57,11 +57,11 @@ import json
 import os
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _mask, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects import _decoder
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import RestoreError
+from ..module_utils import _mask, _module
+from ..module_utils._host import _host
+from ..module_utils._kubernetes import _client
+from ..module_utils._objects import _decoder
+from ..module_utils._objects._model import RestoreError
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "api_server": {"type": "path", "required": True},

@@ -57,9 +57,9 @@ import os
 import stat
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe, _timer_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
+from ..module_utils import _diff, _module
+from ..module_utils._components import _observe, _timer_plan
+from ..module_utils._host import _files, _host, _units
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "files": {"type": "dict", "default": {}},

@@ -54,7 +54,7 @@ import pwd
 import subprocess
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
+from ..module_utils import _module
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "command": {"type": "list", "elements": "str", "required": True},

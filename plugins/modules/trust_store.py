@@ -29,8 +29,8 @@ EXAMPLES = r"""
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _trust_store
+from ..module_utils import _diff, _module
+from ..module_utils._host import _host, _trust_store
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "cas": {"type": "dict", "required": True},

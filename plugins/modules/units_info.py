@@ -38,9 +38,9 @@ EXAMPLES = r"""
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from ..module_utils import _module
+from ..module_utils._diagnosis import _observe
+from ..module_utils._host import _host
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "names": {"type": "list", "elements": "str", "required": True},

@@ -46,9 +46,9 @@ import time
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_plan, _helm_record
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ..module_utils import _module, _version
+from ..module_utils._kubernetes import _client, _drain_plan, _helm_record
+from ..module_utils._problem import to_one_line
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

@@ -49,8 +49,8 @@ import difflib
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff, _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from ..module_utils import _diff, _module
+from ..module_utils._kubernetes import _client
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

@@ -102,13 +102,13 @@ EXAMPLES = r"""
 import hashlib
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _module
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe as _kubernetes_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._witness import _peers_observe, _versions
-from ansible_collections.quorate.kubernetes.plugins.module_utils._witness._question import Question
+from ..module_utils import _module
+from ..module_utils._components import _observe as _components_observe
+from ..module_utils._etcd import _client
+from ..module_utils._host import _files, _host
+from ..module_utils._kubernetes import _observe as _kubernetes_observe
+from ..module_utils._witness import _peers_observe, _versions
+from ..module_utils._witness._question import Question
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "question": {"type": "dict", "default": {}},

@@ -11,6 +11,8 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools._program import resolve_import
+
 
 class SourceModule:
     """A parsed file of a program.
@@ -20,9 +22,9 @@ class SourceModule:
         statements: its statements at the top level, except imports.
     """
 
-    def __init__(self, source: str) -> None:
+    def __init__(self, source: str, *, package: str) -> None:
         tree = _DocumentationRemover().visit(ast.parse(source))
-        self.imports = _map_imports(tree)
+        self.imports = _map_imports(tree, package)
         self.statements: list[ast.stmt] = [
             statement for statement in tree.body if not isinstance(statement, (ast.Import, ast.ImportFrom))
         ]
@@ -47,26 +49,26 @@ def _is_documentation(statement: ast.stmt) -> bool:
     return isinstance(statement, ast.Expr) and isinstance(statement.value, ast.Constant)
 
 
-def _map_imports(tree: ast.AST) -> dict[str, str]:
+def _map_imports(tree: ast.AST, package: str) -> dict[str, str]:
     """Map each imported name to its origin. Scopes are ignored, so a name must mean the same in the whole file."""
     imports: dict[str, str] = {}
-    for name, origin in _list_imports(tree):
+    for name, origin in _list_imports(tree, package):
         if imports.setdefault(name, origin) != origin:
             raise ValueError(f"{imports[name]} and {origin} are both imported as {name}. Give one of them an alias.")
     return imports
 
 
-def _list_imports(tree: ast.AST) -> Iterator[tuple[str, str]]:
+def _list_imports(tree: ast.AST, package: str) -> Iterator[tuple[str, str]]:
     for node in ast.walk(tree):
         if isinstance(node, (ast.Import, ast.ImportFrom)):
-            prefix = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
+            prefix = f"{resolve_import(node, package=package)}." if isinstance(node, ast.ImportFrom) else ""
             for alias in node.names:
                 yield alias.asname or alias.name, prefix + alias.name
 
 
 def compute_digests(sources: Mapping[str, str]) -> dict[str, str]:
     """Compute a digest of the used code in each module of a program, by dotted name. Every Python gives the same."""
-    modules = {name: SourceModule(source) for name, source in sources.items()}
+    modules = {name: SourceModule(source, package=name.rpartition(".")[0]) for name, source in sources.items()}
     references = _find_used_statements(modules)
     digests = {}
     for name, module in modules.items():

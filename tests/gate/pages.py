@@ -28,7 +28,7 @@ from typing import Any
 import yaml
 
 from plugins.module_utils import _component_table, _reservations
-from plugins.plugin_utils._settings import _size_table
+from plugins.plugin_utils._settings._sizes import _size_table
 from tests.cluster import cis
 from tests.gate import (
     changelog,

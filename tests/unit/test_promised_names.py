@@ -72,9 +72,7 @@ def list_result_keys(root, release):
     """The keys in the manual's JSON, and the other names in its code spans, that the plugins have as a text."""
     shown = re.findall(r'"(\w+)":|`(\w+)`', read_manual(release))
     written = set(
-        re.findall(
-            r'"(\w+)"', read(release, "plugins/plugin_utils/_report/_status/*.py", "plugins/plugin_utils/_r*/*.py")
-        )
+        re.findall(r'"(\w+)"', read(release, "plugins/plugin_utils/_status/*.py", "plugins/plugin_utils/_r*/*.py"))
     )
     keys = {in_json or in_span for in_json, in_span in shown} & written
     return {(key,) for key in keys & find_words(read(root, "plugins/**/*.py"))}

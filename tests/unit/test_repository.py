@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import fnmatch
 import functools
+import graphlib
 import os
 import re
 import sys
@@ -18,6 +19,7 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.doc_fragments import _attributes
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools._program import resolve_import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _variable_rules
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
@@ -426,25 +428,28 @@ def test_only_public_modules_document_examples_and_results(path: Path) -> None:
 def test_code_on_hosts_needs_only_python_3_9_and_its_standard_library(path: Path) -> None:
     tree = ast.parse(path.read_text(encoding="utf-8"), feature_version=(3, 9))
     imported = {alias.name for node in ast.walk(tree) if isinstance(node, ast.Import) for alias in node.names}
-    imported |= {node.module or "" for node in ast.walk(tree) if isinstance(node, ast.ImportFrom)}
-    known = {*sys.stdlib_module_names, "ansible", "ansible_collections"}
+    imported |= {node.module or "" for node in ast.walk(tree) if isinstance(node, ast.ImportFrom) and not node.level}
+    known = {*sys.stdlib_module_names, "ansible"}
     assert {name for name in imported if name.split(".")[0] not in known} == set()
+    assert {file for file in imported_files(path) if not file.is_relative_to(ROOT / "plugins/module_utils")} == set()
 
 
-def imported_utilities(path: Path) -> set[Path]:
-    """The files of module_utils that a file imports."""
-    imports = [
-        node for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))) if isinstance(node, ast.ImportFrom)
-    ]
-    names = {
-        name
-        for node in imports
-        for name in (node.module or "", *(f"{node.module}.{alias.name}" for alias in node.names))
-    }
-    files = {
-        ROOT.joinpath(*name.split(".")[3:]).with_suffix(".py") for name in names if ".plugins.module_utils." in name
-    }
+@functools.cache
+def imported_files(path: Path) -> set[Path]:
+    """The files of the collection that a plugin imports."""
+    package = ".".join(path.parent.relative_to(ROOT).parts)
+    names = set()
+    for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+        if isinstance(node, ast.ImportFrom) and node.level:
+            origin = resolve_import(node, package=package)
+            names |= {origin, *(f"{origin}.{alias.name}" for alias in node.names)}
+    files = {ROOT.joinpath(*name.split(".")).with_suffix(".py") for name in names}
     return {file for file in files if file.is_file()}
+
+
+@for_each(paths("plugins/**/*.py"))
+def test_plugins_import_each_other_relatively(path: Path) -> None:
+    assert not re.search(r"^\s*(from|import) ansible_collections", path.read_text(encoding="utf-8"), re.MULTILINE)
 
 
 def test_module_utils_has_only_what_runs_on_hosts() -> None:
@@ -454,7 +459,7 @@ def test_module_utils_has_only_what_runs_on_hosts() -> None:
     found = {*ROOT.glob("plugins/modules/*.py"), *programs}
     while found:
         reached |= found
-        found = {utility for path in found for utility in imported_utilities(path)} - reached
+        found = {utility for path in found for utility in imported_files(path)} - reached
     assert set(ROOT.glob("plugins/module_utils/**/_[a-z]*.py")) - reached == set()
 
 
@@ -507,36 +512,39 @@ def test_utilities_do_not_import_ansible(path: Path) -> None:
 
 
 # Utilities with these imports access a host.
-HOST_ACCESS = r"^(from|import) (os|shutil|socket|ssl|subprocess|tempfile|http\.client)\b|\._host import\b"
+HOST_ACCESS = r"^(from|import) (os|shutil|socket|ssl|subprocess|tempfile|http\.client)\b|(?<=\.)_host import\b"
 
 
-@for_each(paths("plugins/*_utils/_*/*_model.py", "plugins/*_utils/_*/*_plan.py"))
+@for_each(paths("plugins/*_utils/_*/**/*_model.py", "plugins/*_utils/_*/**/*_plan.py"))
 def test_models_and_plans_are_pure(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     assert not re.search(HOST_ACCESS, text, re.MULTILINE)
-    assert not re.search(r"^from .*_(observe|apply|client)\b", text, re.MULTILINE)
+    assert [file for file in imported_files(path) if re.search(r"_(observe|apply|client)$", file.stem)] == []
 
 
-def test_packages_have_no_circular_imports() -> None:
-    """A package is a directory of utilities. All packages may import the files next to them."""
-    dependencies: dict[Path, set[Path]] = {}
-    for path in paths("plugins/module_utils/_*/*.py", "plugins/plugin_utils/_*/*.py"):
-        imports = re.findall(
-            r"plugins\.(module_utils|plugin_utils)\.(_\w+)(?: import|\._)", path.read_text(encoding="utf-8")
-        )
-        found = {
-            ROOT / "plugins" / kind / package
-            for kind, package in imports
-            if (ROOT / "plugins" / kind / package).is_dir()
-        }
-        dependencies.setdefault(path.parent, set()).update(found - {path.parent})
-    order: list[Path] = []
-    while len(order) < len(dependencies):
-        free = [package for package, needed in dependencies.items() if package not in order and needed <= set(order)]
-        assert free, (
-            f"circular imports: {', '.join(sorted(str(package.relative_to(ROOT)) for package in set(dependencies) - set(order)))}"
-        )
-        order += free
+def test_imports_follow_the_order_of_a_run() -> None:
+    """A package of the control node imports only those that the table of its README has before it."""
+    top = ROOT / "plugins/plugin_utils"
+    order = re.findall(r"(?m)^\| \[?`(_\w+)`", (top / "README.md").read_text(encoding="utf-8"))
+    assert sorted(order) == sorted(path.name for path in top.glob("_[a-z]*"))
+    backward = [
+        f"{path.relative_to(top)} imports {file.relative_to(top)}"
+        for path in top.glob("*/**/*.py")
+        for file in imported_files(path)
+        if file.is_relative_to(top)
+        and order.index(file.relative_to(top).parts[0]) > order.index(path.relative_to(top).parts[0])
+    ]
+    assert backward == []
+
+
+def test_subjects_have_no_circular_imports() -> None:
+    """A subject is a directory of module_utils, or one in a package of plugin_utils. All may import the files beside them."""
+    subjects = paths("plugins/module_utils/_[a-z]*/", "plugins/plugin_utils/_[a-z]*/_[a-z]*/")
+    subject_of = {path: subject for subject in subjects for path in subject.rglob("*.py")}
+    graph = graphlib.TopologicalSorter[Path]()
+    for path, subject in subject_of.items():
+        graph.add(subject, *{subject_of.get(file, subject) for file in imported_files(path)} - {subject})
+    graph.prepare()
 
 
 @for_each(paths("plugins/**/[!_]*.py", "plugins/**/_[!_]*.py"))

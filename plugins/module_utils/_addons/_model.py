@@ -12,7 +12,7 @@ import dataclasses
 import json
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
+from .._kubernetes._manifests_plan import ObjectIdentity
 
 EXCLUDE_FROM_LOAD_BALANCERS = "node.kubernetes.io/exclude-from-external-load-balancers"
 """MetalLB announces no address from a node with this label."""

@@ -11,11 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
+from .._kubernetes import _client, _manifests_plan, _readiness
+from . import _model
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Addons
+    from .._host_observation import Addons
 
 MISSING = "it does not exist"
 

@@ -12,22 +12,11 @@ import os
 from collections.abc import Iterator, Mapping
 from typing import Any, Optional, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
-    _containers,
-    _copies,
-    _credentials,
-    _model,
-    _services,
-    _static_pods,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import (
-    AdoptionRecord,
-    AdoptionStep,
-    make_step,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_apply, _reset_observe
+from .._components import _observe
+from .._host import _files, _host
+from .._reset import _reset_apply, _reset_observe
+from . import _containers, _copies, _credentials, _model, _services, _static_pods
+from ._model import AdoptionRecord, AdoptionStep, make_step
 
 ETCD_PORT = 2379
 POD_BINARIES = ("containerd-shim-runc-v2", "runc")

@@ -11,17 +11,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import MANAGER as MANIFESTS_MANAGER
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _objects_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._objects_plan import LABEL
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _manifests_plan,
-    _pod_events,
-    _readiness,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import NODES, ApiPath, Resource
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from .._addons._model import MANAGER as MANIFESTS_MANAGER
+from .._kubernetes import _client, _manifests_plan, _pod_events, _readiness
+from .._kubernetes._client import NODES, ApiPath, Resource
+from .._problem import show_hosts
+from . import _objects_plan
+from ._objects_plan import LABEL
 
 MANAGER = "quorate-adoption"
 SYSTEM_NAMESPACE = "kube-system"

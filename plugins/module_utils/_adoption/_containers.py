@@ -15,7 +15,7 @@ import os
 import time
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _processes
+from .._host import _files, _processes
 
 STEADY_SECONDS = 60
 """A younger container may be one that crashes again and again."""

@@ -9,10 +9,10 @@ import functools
 import os
 from collections.abc import Iterable, Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from .. import _component_table
+from .._components._model import UNIT_DIRECTORY
+from .._host import _files
+from . import _model
 
 DIRECTORY = f"{_model.DIRECTORY}/files"
 

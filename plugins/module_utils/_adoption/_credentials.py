@@ -10,14 +10,8 @@ import os
 import re
 from collections.abc import Collection, Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
-    _containers,
-    _copies,
-    _file_uses,
-    _model,
-    _survey_model,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _units
+from .._host import _files, _host, _http, _units
+from . import _containers, _copies, _file_uses, _model, _survey_model
 
 CONFIGURATION = _survey_model.DIRECTORY
 PKI = _survey_model.PKI

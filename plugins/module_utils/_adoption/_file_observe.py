@@ -12,11 +12,11 @@ import os
 import re
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_uses, _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._file_uses import FileReport, FileUse
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _observe
+from .. import _pem
+from .._host import _files, _host, _http
+from .._kubernetes import _client, _observe
+from . import _file_uses, _survey_model
+from ._file_uses import FileReport, FileUse
 
 CRON_JOBS = _client.Resource("/apis/batch/v1", "cronjobs", namespaced=True)
 JOB_FILES = (

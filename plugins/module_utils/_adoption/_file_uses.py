@@ -10,13 +10,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    AUTHORITIES,
-    DIRECTORY,
-    PKI,
-    STATIC_PODS,
-    TOKEN_KEY,
-)
+from ._survey_model import AUTHORITIES, DIRECTORY, PKI, STATIC_PODS, TOKEN_KEY
 
 KUBELET_PKI = "/var/lib/kubelet/pki"
 KUBELET_CLIENT = f"{KUBELET_PKI}/kubelet-client-current.pem"

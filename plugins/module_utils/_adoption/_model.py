@@ -9,8 +9,8 @@ import dataclasses
 from collections.abc import Callable, Mapping
 from typing import Any, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
+from .. import _component_table
+from . import _survey_model
 
 DIRECTORY = "/var/lib/quorate/adoption"
 RECORD = f"{DIRECTORY}/state.json"

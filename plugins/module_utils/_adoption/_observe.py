@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from .._host import _files
+from . import _model
 
 
 def needs_plain_secrets() -> bool:

@@ -10,12 +10,12 @@ import shutil
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _copies, _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _drift, _observe, _unit_file
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY, Component
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_apply, _reset_plan
+from .._components import _drift, _observe, _unit_file
+from .._components._model import UNIT_DIRECTORY, Component
+from .._host import _files, _host, _units
+from .._packages import _locks
+from .._reset import _reset_apply, _reset_plan
+from . import _copies, _model
 
 PACKAGES = ("containerd", "containerd.io", "kubeadm", "kubelet")
 """Their upgrade would restart units by name, and would change what a rollback returns to."""

@@ -11,9 +11,9 @@ import os
 import signal
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _containers, _copies, _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import MANIFESTS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network, _users
+from .._host import _files, _host, _network, _users
+from . import _containers, _copies, _model
+from ._survey_model import MANIFESTS
 
 POLL_SECONDS = 0.25
 IN_FLIGHT_SECONDS = 3

@@ -14,10 +14,10 @@ import socket
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_observe, _file_uses
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import DIRECTORY, PKI
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from .._host import _files, _host
+from .._kubernetes import _client
+from . import _file_observe, _file_uses
+from ._survey_model import DIRECTORY, PKI
 
 ADMIN_KUBECONFIG = f"{DIRECTORY}/admin.conf"
 SYSTEM_NAMESPACE = "kube-system"

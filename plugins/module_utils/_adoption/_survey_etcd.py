@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import PKI
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _grpc, _http
+from .. import _protobuf
+from .._etcd import _model
+from .._host import _grpc, _http
+from ._survey_model import PKI
 
 ENDPOINT = "https://127.0.0.1:2379"
 MAX_SHOWN_KEYS = 5

@@ -17,29 +17,12 @@ import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import (
-    _file_observe,
-    _survey_api,
-    _survey_etcd,
-    _survey_model,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    API_SERVER,
-    DIRECTORY,
-    ETCD,
-    MANIFESTS,
-    PKI,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._containerd_imports import DROP_INS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
-    _files,
-    _host,
-    _network,
-    _processes,
-    _system,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from .. import _pem
+from .._components._containerd_imports import DROP_INS
+from .._host import _files, _host, _network, _processes, _system
+from .._kubernetes import _client
+from . import _file_observe, _survey_api, _survey_etcd, _survey_model
+from ._survey_model import API_SERVER, DIRECTORY, ETCD, MANIFESTS, PKI
 
 MAX_FILE_BYTES = 2**20
 START_TOLERANCE_SECONDS = 5

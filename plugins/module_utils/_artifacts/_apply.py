@@ -13,16 +13,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import (
-    _compression,
-    _download,
-    _image,
-    _observe,
-    _old_versions,
-    _plan,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _platform
+from .. import _disk_space
+from .._host import _files, _host, _platform
+from . import _compression, _download, _image, _observe, _old_versions, _plan
 
 
 class ArtifactInstaller:

@@ -13,7 +13,7 @@ import json
 import re
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download
+from . import _download
 
 
 def find_top_layer(client: _download.Downloader, url: str, *, architecture: str, digest: str = "") -> tuple[str, str]:

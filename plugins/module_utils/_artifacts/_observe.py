@@ -8,7 +8,7 @@ from __future__ import annotations
 import os.path
 from collections.abc import Collection, Iterable, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from .._host import _files
 
 RECORD = _files.STATE_DIRECTORY + "/artifacts.json"
 # A cache of its own: processes that save the cache of the configuration files could overwrite these digests, which are

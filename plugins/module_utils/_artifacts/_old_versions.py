@@ -11,8 +11,8 @@ import os
 import re
 from collections.abc import Collection, Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
+from .._host import _files, _host, _processes
+from . import _observe, _plan
 
 CONFIGURATION = (
     "/etc/systemd/system/*.service",

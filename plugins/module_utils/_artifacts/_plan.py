@@ -15,7 +15,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
+from .._problem import show
 
 ARCHITECTURES = ("amd64", "arm64")
 ANY_ARCHITECTURE = "any"

@@ -9,8 +9,10 @@ import dataclasses
 import time
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _diff
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
+from .. import _component_table, _diff
+from .._host import _files, _host, _units, _users
+from .._node_network._model import CNI_FILE
+from . import (
     _crash_loops,
     _drift,
     _dry_run,
@@ -22,8 +24,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _setting_changes,
     _shared_files,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import CNI_FILE
 
 LOGIND_DROP_INS = "/etc/systemd/logind.conf.d/"
 

@@ -12,8 +12,8 @@ import dataclasses
 import time
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _processes, _units
+from .._host import _host, _processes, _units
+from . import _model
 
 MIN_RESTARTS = 5
 """Fewer automatic restarts are no crash loop."""

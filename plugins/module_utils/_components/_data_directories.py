@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _settings_file, _unit_file
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from .._host import _files
+from . import _model, _settings_file, _unit_file
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component
+    from .._host_observation import Component
 
 KUBELET_FLAG = "root-dir"
 

@@ -18,10 +18,10 @@ import tarfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _system, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld, _rules
+from .. import _component_table, _effects
+from .._effects import Difference
+from .._host import _files, _host, _system, _units
+from .._node_network import _flanneld, _rules
 
 FORWARDING_SYSCTL = "net.ipv4.ip_forward"
 """No pod is reachable without it, so a wrong value never counts as settled."""

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import os
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _failure_cause
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _unit_file
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from .. import _failure_cause
+from .._host import _host
+from . import _unit_file
 
 ARGUMENTS = {
     "containerd": ("config", "dump"),

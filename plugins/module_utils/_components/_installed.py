@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _units
+from .. import _component_table, _effects
+from .._host import _files, _units
+from . import _observe
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component, File
+    from .._host_observation import Component, File
 
 
 class InstalledServices(NamedTuple):

@@ -9,8 +9,8 @@ import glob
 import re
 from collections.abc import Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _settings_file
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _units
+from .._host import _files, _units
+from . import _settings_file
 
 
 def read_arguments() -> list[str]:

@@ -11,9 +11,9 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import check_host_address
+from .._host import _files
+from .._names import check_host_address
+from ._model import UNIT_DIRECTORY
 
 ADDRESS_FLAGS = {
     f"{UNIT_DIRECTORY}/etcd.service": re.compile(r"--listen-peer-urls=https://([\d.]+):"),

@@ -17,7 +17,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation
+    from .. import _host_observation
 
 UNIT_DIRECTORY = "/etc/systemd/system"
 INPUTS_VARIABLE = "QUORATE_INPUTS"

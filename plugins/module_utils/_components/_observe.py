@@ -15,26 +15,13 @@ import ssl
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
-    _crash_loops,
-    _drift,
-    _model,
-    _overrides,
-    _shared_files,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
-    _files,
-    _host,
-    _http,
-    _processes,
-    _units,
-    _users,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
+from .._artifacts import _observe as _artifacts_observe
+from .._host import _files, _host, _http, _processes, _units, _users
+from .._kubernetes import _readiness
+from . import _crash_loops, _drift, _model, _overrides, _shared_files
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component, Observation
+    from .._host_observation import Component, Observation
 
 RECORDS = _files.STATE_DIRECTORY + "/components"
 

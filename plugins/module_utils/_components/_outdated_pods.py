@@ -14,9 +14,9 @@ import json
 import os
 from collections.abc import Collection, Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _flanneld
+from .._artifacts import _observe as _artifacts_observe
+from .._host import _files, _host, _processes
+from .._node_network import _flanneld
 
 SHIMS = ("containerd-shim", "conmon")
 """The parents of containers. They outlive the container runtime."""

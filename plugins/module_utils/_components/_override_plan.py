@@ -13,16 +13,11 @@ import hashlib
 from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
-    _containerd_imports,
-    _model,
-    _settings_file,
-    _unit_file,
-)
+from . import _containerd_imports, _model, _settings_file, _unit_file
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Overrides
+    from .._host_observation import Overrides
+    from ._plan import ComponentStep
 
 CONFIGURATIONS: Mapping[str, tuple[str, Callable[[str], dict[str, str]]]] = {
     "containerd": (_containerd_imports.CONFIG, _settings_file.parse_toml),

@@ -21,21 +21,13 @@ import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import (
-    _containerd_imports,
-    _model,
-    _override_plan,
-    _unit_file,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
+from .. import _component_table
+from .._artifacts import _observe as _artifacts_observe
+from .._host import _files, _host, _processes
+from . import _containerd_imports, _model, _override_plan, _unit_file
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import (
-        OverriddenSetting,
-        Overrides,
-    )
+    from .._host_observation import OverriddenSetting, Overrides
 
 # The search path of systemd.unit, before and after the directory of the collection.
 EARLIER_UNIT_DIRECTORIES = (

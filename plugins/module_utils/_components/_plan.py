@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import (
+from ._model import (
     ABSENT,
     CRASH_LOOP,
     STOPPED,
@@ -24,7 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components._mo
 )
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation
+    from .. import _host_observation
 
 UNCHANGED = "unchanged"
 START = "start"

@@ -13,10 +13,10 @@ import time
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
+from .._host import _files, _host, _processes
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Reboot
+    from .._host_observation import Reboot
 
 RECORD = f"{_files.STATE_DIRECTORY}/reboot"
 """The playbook reboot writes the boot ID into this file on each host that it will reboot.

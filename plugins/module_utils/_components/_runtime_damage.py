@@ -9,11 +9,11 @@ import re
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _failure_cause
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _units
+from .. import _component_table, _failure_cause
+from .._host import _units
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component
+    from .._host_observation import Component
 
 _DAMAGE_PATTERN = "|".join(
     (

@@ -10,8 +10,8 @@ import os
 import re
 from collections.abc import Callable, Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _settings_file
+from .. import _redaction
+from . import _settings_file
 
 UNSET = "(unset)"
 MAX_VALUE_LENGTH = 80

@@ -16,8 +16,8 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _containerd_imports, _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import CNI_FILE
+from .._node_network._model import CNI_FILE
+from . import _containerd_imports, _model
 
 CNI_MODES = ("0640", "0644")
 """Agents replace the CNI configuration with a file of their own mode."""

@@ -5,9 +5,9 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _unit_file
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import UNIT_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from .._host import _files
+from . import _unit_file
+from ._model import UNIT_DIRECTORY
 
 UNIT = f"{UNIT_DIRECTORY}/kube-apiserver.service"
 FLAG = "--service-account-issuer="

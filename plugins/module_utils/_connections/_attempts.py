@@ -14,11 +14,11 @@ import ipaddress
 import time
 from collections.abc import Collection, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._connections import _model, _observe, _probe_pod
-from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import Attempts, PodAttempt, Target
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _netlink, _network, _tcp
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model as _flannel
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _rules
+from .._host import _files, _host, _netlink, _network, _tcp
+from .._node_network import _model as _flannel
+from .._node_network import _rules
+from . import _model, _observe, _probe_pod
+from ._model import Attempts, PodAttempt, Target
 
 ATTEMPT_SECONDS = 3.5
 """The kernel repeats a SYN after 1 s and after 3 s."""

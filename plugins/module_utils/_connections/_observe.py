@@ -9,9 +9,9 @@ import contextlib
 import socket
 from collections.abc import Collection
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import HostState
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _netlink, _network
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import SUBNET_FILE, NodeSubnets
+from .._host import _files, _host, _netlink, _network
+from .._node_network._model import SUBNET_FILE, NodeSubnets
+from ._model import HostState
 
 SERVICES = ("etcd", "flanneld", "kubelet")
 

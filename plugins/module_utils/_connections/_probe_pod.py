@@ -14,8 +14,8 @@ import os
 import shutil
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _network
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
+from .._host import _files, _host, _network
+from .._node_network import _model
 
 SANDBOX = "quorate-network-check"
 """It is always the same, so that the next run releases the address of a killed one."""

@@ -15,9 +15,9 @@ import time
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._observe import RECORDS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from .. import _redaction
+from .._components._observe import RECORDS
+from .._host import _files, _host
 
 KERNEL = "kernel"
 MAX_JOURNAL_BYTES = 256 * 1024

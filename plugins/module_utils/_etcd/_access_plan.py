@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Iterable, Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import compute_prefix_end
+from ._model import compute_prefix_end
 
 ROOT = "root"
 

@@ -14,8 +14,9 @@ import os
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log, _member_plan, _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
+from .._host import _files, _host, _http
+from . import _log, _member_plan, _quorum
+from ._model import (
     CORRUPT,
     Alarm,
     EtcdCluster,
@@ -30,7 +31,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model im
     parse_members,
     parse_statuses,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
 
 # Options of every module for etcd; plugins/doc_fragments/_etcd.py documents them.
 ETCD_ARGUMENTS: dict[str, Any] = {

@@ -12,9 +12,9 @@ import os
 import re
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _failure_cause
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _system, _units
+from .. import _failure_cause
+from .._host import _host, _system, _units
+from . import _log
 
 _DAMAGE_PATTERN = "|".join(
     (

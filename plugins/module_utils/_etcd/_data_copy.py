@@ -17,16 +17,9 @@ import socket
 from collections.abc import Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _failure_cause
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
-    _damage,
-    _drill_plan,
-    _log,
-    _log_end,
-    _model,
-    _snapshot_plan,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _throwaway
+from .. import _failure_cause
+from .._host import _files, _host, _throwaway
+from . import _damage, _drill_plan, _log, _log_end, _model, _snapshot_plan
 
 # Paths in the working directory.
 COPY = f"{_drill_plan.DATA_DIRECTORY}/member"

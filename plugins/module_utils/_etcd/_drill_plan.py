@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
+from . import _snapshot_plan
 
 DIRECTORY = "/var/lib/quorate/drill"
 # Names in that directory.

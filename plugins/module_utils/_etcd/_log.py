@@ -12,8 +12,8 @@ import os
 from collections.abc import Iterable
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from .. import _protobuf
+from .._host import _files
 
 # Bytes to read of each file. Both IDs are at its start.
 HEAD_BYTES = 4096

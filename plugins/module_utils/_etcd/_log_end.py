@@ -15,8 +15,8 @@ import json
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _log
+from .. import _protobuf
+from . import _log
 
 # Types of records.
 _ENTRY = 2

@@ -8,15 +8,9 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model, _version_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
-    CORRUPT,
-    NOSPACE,
-    UNKNOWN_MEMBER,
-    EtcdCluster,
-    Member,
-)
+from .. import _version
+from . import _model, _version_plan
+from ._model import CORRUPT, NOSPACE, UNKNOWN_MEMBER, EtcdCluster, Member
 
 NEEDED = "needed"
 ALWAYS = "always"

@@ -12,8 +12,8 @@ import dataclasses
 from collections.abc import Collection, Sequence
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import EtcdCluster, Member, MemberHealth
+from . import _quorum
+from ._model import EtcdCluster, Member, MemberHealth
 
 # The verbs of a MemberStep.
 STOP = "stop"

@@ -12,11 +12,11 @@ import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _damage, _log
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http
+from .._host import _files, _host, _http
+from . import _damage, _log
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Etcd, EtcdEvents
+    from .._host_observation import Etcd, EtcdEvents
 
 ETCD_HEALTH = "https://127.0.0.1:2379/health"
 ETCD_METRICS = "https://127.0.0.1:2379/metrics"

@@ -12,7 +12,7 @@ import dataclasses
 from collections.abc import Iterable, Sequence
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
+from . import _model
 
 # The actions of the module etcd_quorum.
 RESTART = "restart"

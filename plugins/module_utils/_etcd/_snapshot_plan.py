@@ -12,8 +12,8 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
+from .. import _disk_space
+from . import _model
 
 SNAPSHOT_NAME = _disk_space.SNAPSHOT_NAME
 

@@ -9,8 +9,8 @@ import dataclasses
 from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
+from .. import _version
+from .._version import Version
 
 UNCHANGED = "unchanged"
 PATCH = "patch"

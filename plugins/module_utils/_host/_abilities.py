@@ -14,8 +14,8 @@ import os
 import re
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _kernel_modules
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _system
+from .. import _kernel_modules
+from . import _files, _host, _system
 
 IPTABLES = "iptables"
 IPVS = "ipvs"

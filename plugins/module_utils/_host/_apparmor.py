@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from . import _files, _host
 
 STACKS_LABELS = "/proc/sys/kernel/apparmor_restrict_unprivileged_unconfined"
 LOADED_PROFILES = "/sys/kernel/security/apparmor/profiles"

@@ -19,8 +19,8 @@ import time
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _users
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
+from .._timestamp import format_timestamp
+from . import _host, _users
 
 STATE_DIRECTORY = "/var/lib/quorate"
 """Holds records of what the collection created on this host, and backup copies."""

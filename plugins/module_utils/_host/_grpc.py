@@ -16,8 +16,8 @@ import urllib.parse
 from collections.abc import Iterator
 from typing import BinaryIO
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from .. import _protobuf
+from . import _host
 
 # From RFC 9113.
 _PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"

@@ -13,7 +13,7 @@ import glob
 import json
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from . import _files
 
 DIRECTORY = _files.STATE_DIRECTORY + "/history"
 

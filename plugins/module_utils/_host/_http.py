@@ -16,7 +16,7 @@ import ssl
 import urllib.parse
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import HostError
+from ._host import HostError
 
 OBSERVATION_TIMEOUT = 2.0
 """How long an observation waits for the API or for etcd. Without a response, their state is unknown."""

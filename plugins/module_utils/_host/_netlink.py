@@ -17,7 +17,7 @@ import sys
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple, Union
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from . import _host
 
 Interface = Union[ipaddress.IPv4Interface, ipaddress.IPv6Interface]
 

@@ -19,7 +19,7 @@ import time
 from collections.abc import Callable, Iterable
 from typing import BinaryIO, TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _netlink, _tcp
+from . import _files, _netlink, _tcp
 
 _LISTENING_STATES = {"tcp": "0A", "udp": "07"}
 _ADVERTISED_GATEWAY = 0x40002  # RTF_ADDRCONF and RTF_GATEWAY

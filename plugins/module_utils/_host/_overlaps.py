@@ -11,10 +11,10 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _netlink
+from . import _netlink
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Overlap
+    from .._host_observation import Overlap
 
 CLUSTER_INTERFACE = re.compile(r"lo|cni\d+|nodelocaldns|(flannel|kube-|veth).*")
 """Interfaces that have addresses and routes of pods or Services on purpose."""

@@ -10,11 +10,11 @@ import platform
 import sys
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _reservations
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from .. import _reservations
+from . import _files
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Kernel, Platform
+    from .._host_observation import Kernel, Platform
 
 ARCHITECTURES = {
     "x86_64": "amd64",

@@ -9,7 +9,7 @@ import collections
 from collections.abc import Callable
 from typing import TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from . import _host
 
 State = TypeVar("State")
 

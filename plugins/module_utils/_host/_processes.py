@@ -9,7 +9,7 @@ import os
 import re
 import time
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from . import _files
 
 # Positions in /proc/PID/stat, counted from the field after the name of the process.
 _STAT_PARENT_PID = 1

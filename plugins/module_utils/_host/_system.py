@@ -22,23 +22,11 @@ import sys
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _fapolicyd
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
-    _files,
-    _host,
-    _network,
-    _temporary_listeners,
-    _units,
-)
+from .. import _fapolicyd
+from . import _files, _host, _network, _temporary_listeners, _units
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import (
-        CniConfiguration,
-        DirectoryAccess,
-        Listener,
-        Resolver,
-        System,
-    )
+    from .._host_observation import CniConfiguration, DirectoryAccess, Listener, Resolver, System
 
 RESOLVER = "/etc/resolv.conf"
 SYSTEMD_RESOLVER = "/run/systemd/resolve/resolv.conf"

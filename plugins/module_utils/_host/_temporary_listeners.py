@@ -18,7 +18,7 @@ import time
 from collections.abc import Iterable, Sequence
 from typing import TextIO
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from . import _files, _host
 
 FILE = "/run/quorate-listeners.json"
 POLL_SECONDS = 0.05

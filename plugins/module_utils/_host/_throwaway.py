@@ -15,7 +15,7 @@ import struct
 import subprocess
 from collections.abc import Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from . import _host
 
 _PR_SET_PDEATHSIG = 1
 _CLONE_NEWNS = 0x20000

@@ -15,7 +15,7 @@ import re
 import shutil
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from . import _files, _host
 
 FILE_NAME = re.compile(r"quorate-[a-z0-9-]+-[0-9a-f]{16}\.crt")
 

@@ -14,8 +14,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _failure_cause
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _processes
+from .. import _failure_cause
+from . import _host, _processes
 
 # Journal fields with the invocation ID of a unit: the first in messages of systemd about it, the second in messages of
 # the unit.

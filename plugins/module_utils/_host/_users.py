@@ -8,7 +8,7 @@ from __future__ import annotations
 import grp
 import pwd
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
+from . import _host
 
 USER_COMMENT = "quorate.kubernetes"
 """Comment of the system users that the collection created.

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from .. import _version
 
 
 def find_stop_problem(causes: Mapping[str, str]) -> str:

@@ -22,7 +22,7 @@ import urllib.parse
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import IO, Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
+from .._problem import show
 
 APPLY = "application/apply-patch+yaml"
 MERGE = "application/merge-patch+json"

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _drain_plan, _node_plan
+from . import _drain_plan, _node_plan
 
 CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
 """Components with leader election. Each uses a Lease of its own name."""

@@ -12,8 +12,8 @@ from __future__ import annotations
 import contextlib
 import time
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _lease
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._timestamp import parse_api_time
+from . import _client, _lease
 
 LEASE = _lease.LEASES.path(name="kube-controller-manager", namespace="kube-system")
 POLL_SECONDS = 0.25

@@ -13,13 +13,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _crd_schemas,
-    _manifests_plan,
-    _readiness,
-)
+from .._host import _host
+from . import _client, _crd_schemas, _manifests_plan, _readiness
 
 KIND = "CustomResourceDefinition"
 MAX_SHOWN_LOSSES = 3

@@ -9,14 +9,8 @@ import dataclasses
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _drain_plan,
-    _placement,
-    _replica_guard,
-    _replicas,
-    _surge,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from . import _drain_plan, _placement, _replica_guard, _replicas, _surge
+from ._model import KubernetesObject
 
 Batch = Mapping[str, Mapping[str, Any]]
 """Nodes that lose their pods together. Each has C(drained), and the options C(last_replica) and C(surge)."""

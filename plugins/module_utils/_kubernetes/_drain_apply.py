@@ -10,13 +10,7 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _drain_plan,
-    _readiness,
-    _replica_guard,
-    _replicas,
-)
+from . import _client, _drain_plan, _readiness, _replica_guard, _replicas
 
 POLL_SECONDS = 0.25
 SLOW_POLL_SECONDS = 1.0

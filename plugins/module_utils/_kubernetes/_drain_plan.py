@@ -10,8 +10,8 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness, _replicas
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._timestamp import parse_api_time
+from . import _readiness, _replicas
 
 EVICT = "evict"
 LEAVE = "leave"

@@ -13,12 +13,8 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
-    ObjectIdentity,
-    ObjectStep,
-    identify,
-)
+from . import _client, _manifests_plan, _readiness
+from ._manifests_plan import ObjectIdentity, ObjectStep, identify
 
 _TTL = "ttlSecondsAfterFinished"
 

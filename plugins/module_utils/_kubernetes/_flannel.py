@@ -12,13 +12,9 @@ import json
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    find_closest_name,
-    parse_ipv4_address,
-    parse_ipv4_network,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
+from .. import _settings
+from .._names import find_closest_name, parse_ipv4_address, parse_ipv4_network
+from .._problem import show
 
 # Settings that cannot change while pods run, because running pods keep their addresses and routes.
 IMMUTABLE_SETTINGS = (("Network",), ("IPv6Network",), ("EnableIPv4",), ("EnableIPv6",), ("Backend", "Type"))

@@ -9,7 +9,7 @@ import os
 import time
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
+from . import _client
 
 LEASES = _client.Resource("/apis/coordination.k8s.io/v1", "leases", namespaced=True)
 

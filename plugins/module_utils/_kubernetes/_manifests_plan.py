@@ -9,8 +9,8 @@ import dataclasses
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import format_diff_sides
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
+from .._problem import show_name
+from ._object_text import format_diff_sides
 
 # Order in which kinds are applied: an object comes after those that it needs. Other kinds come between this list and
 # the next one.

@@ -11,13 +11,13 @@ import ipaddress
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _network, _overlaps
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
+from .. import _component_table
+from .._host import _abilities, _files, _network, _overlaps
+from .._node_network import _model
+from . import _observe
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Network, VirtualAddress
+    from .._host_observation import Network, VirtualAddress
 
 PROXY_SETTINGS = "/etc/kubernetes/kube-proxy/config.yaml"
 GUARD_SETTINGS = "/etc/kubernetes/virtual-address/guard.json"

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_apply, _node_plan
+from . import _client, _drain_apply, _node_plan
 
 POLL_SECONDS = 0.25
 MAX_POLL_SECONDS = 5.0

@@ -13,7 +13,7 @@ import time
 from collections.abc import Mapping
 from typing import Any, TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+from . import (
     _client,
     _controllers,
     _drain_apply,

@@ -15,9 +15,9 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import format_yaml_lines
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
+from .._problem import show_hosts
+from . import _cloud_plan, _readiness
+from ._object_text import format_yaml_lines
 
 APPLIED = "quorate.io/applied"
 """Annotation with the keys that the collection has set, so that it can remove them later."""

@@ -12,8 +12,8 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan, _readiness
+from .._host import _files
+from . import _client, _manifests_plan, _readiness
 
 RECORD = _files.STATE_DIRECTORY + "/objects.json"
 

@@ -9,11 +9,11 @@ import json
 import os
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _object_record
+from .._host import _host, _http
+from . import _client, _object_record
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Node
+    from .._host_observation import Node
 
 KUBELET_CERTIFICATE = "/etc/kubernetes/kubelet/client.crt"
 KUBELET_KEY = "/etc/kubernetes/kubelet/client.key"

@@ -9,7 +9,7 @@ import contextlib
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
+from . import _client, _readiness
 
 MAX_PODS = 3
 """For each request, the API server reads all Events of the namespace."""

@@ -14,18 +14,12 @@ import os
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _network
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import (
-    _flanneld,
-    _model,
-    _pods,
-    _reservations,
-    _rules,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import KernelNetwork
+from .._host import _network
+from .._node_network import _flanneld, _model, _pods, _reservations, _rules
+from .._node_network._tunnel_plan import KernelNetwork
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Node, PodNetwork, Tunnel
+    from .._host_observation import Node, PodNetwork, Tunnel
 
 DELETED = "its Node was deleted"
 BRIDGE = "cni0"

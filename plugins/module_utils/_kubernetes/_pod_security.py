@@ -12,8 +12,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from . import _client, _manifests_plan
+from ._model import KubernetesObject
 
 PRIVILEGED = "privileged"
 BASELINE = "baseline"

@@ -9,7 +9,7 @@ import contextlib
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _pod_security
+from . import _client, _pod_security
 
 MAX_SHOWN_WORKLOADS = 3
 

@@ -9,8 +9,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan
+from .._host import _files
+from . import _client, _manifests_plan
 
 COPIES = f"{_files.STATE_DIRECTORY}/replaced"
 

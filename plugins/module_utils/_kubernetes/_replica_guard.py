@@ -12,17 +12,9 @@ import socket
 import time
 from collections.abc import Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _drain_plan,
-    _node_plan,
-    _placement,
-    _replicas,
-    _surge,
-    _volumes,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._timestamp import parse_api_time
+from . import _client, _drain_plan, _node_plan, _placement, _replicas, _surge, _volumes
+from ._model import KubernetesObject
 
 WAIT = "wait"
 STOP = "stop"

@@ -10,9 +10,9 @@ import re
 from collections.abc import Collection, Iterable, Sequence
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._timestamp import parse_api_time
+from . import _client, _readiness
+from ._model import KubernetesObject
 
 RESOURCES = {
     "Deployment": _client.DEPLOYMENTS,

@@ -12,8 +12,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _drain_plan, _replicas
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from . import _client, _drain_plan, _replicas
+from ._model import KubernetesObject
 
 MANAGER = "quorate-drain"
 CLAIMS = _client.Resource("/api/v1", "persistentvolumeclaims", namespaced=True)

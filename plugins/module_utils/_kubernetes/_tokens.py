@@ -9,7 +9,7 @@ import base64
 import hashlib
 import json
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
+from .. import _pem
 
 SECRET_TYPE = "kubernetes.io/service-account-token"
 

@@ -12,14 +12,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _drain_apply,
-    _node_apply,
-    _readiness,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from .._problem import to_one_line
+from . import _client, _drain_apply, _node_apply, _readiness
+from ._model import KubernetesObject
 
 ATTACHMENTS = _client.Resource("/apis/storage.k8s.io/v1", "volumeattachments", namespaced=False)
 CLAIMS = _client.Resource("/api/v1", "persistentvolumeclaims", namespaced=True)

@@ -10,8 +10,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from . import _client
+from ._model import KubernetesObject
 
 VOLUMES = _client.Resource("/api/v1", "persistentvolumes", namespaced=False)
 HOSTNAME = "kubernetes.io/hostname"

@@ -14,13 +14,10 @@ import ipaddress
 from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _netlink, _network
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _pods, _reservations
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import (
-    KernelNetwork,
-    describe_mtu_difference,
-)
+from .. import _effects
+from .._host import _host, _netlink, _network
+from . import _model, _pods, _reservations
+from ._tunnel_plan import KernelNetwork, describe_mtu_difference
 
 LINK_LOCAL = ipaddress.IPv6Interface("fe80::1/64")
 """Without such an address the kernel cannot ask for the neighbours to which it forwards packets."""

@@ -18,26 +18,12 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
-    _files,
-    _host,
-    _netlink,
-    _processes,
-    _units,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import (
-    _bridge,
-    _host_ports,
-    _model,
-    _reservations,
-    _rules,
-    _store,
-    _tunnel_plan,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._bridge import Repair
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import Drift, KernelNetwork
+from .. import _effects
+from .._effects import Difference
+from .._host import _files, _host, _netlink, _processes, _units
+from . import _bridge, _host_ports, _model, _reservations, _rules, _store, _tunnel_plan
+from ._bridge import Repair
+from ._tunnel_plan import Drift, KernelNetwork
 
 COMPONENT = "flanneld"
 SERVICE = f"{COMPONENT}.service"

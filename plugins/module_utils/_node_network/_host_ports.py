@@ -17,10 +17,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _pods, _rules
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._bridge import Repair
+from .. import _effects
+from .._host import _host
+from . import _model, _pods, _rules
+from ._bridge import Repair
 
 PLUGIN_DIRECTORY = "/opt/cni/bin"
 CHAIN = "CNI-HOSTPORT-DNAT"

@@ -13,7 +13,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host._netlink import Interface
+    from .._host._netlink import Interface
 
 SUBNET_FILE = "/run/flannel/subnet.env"
 NODE_SETTINGS = "/etc/kubernetes/flanneld/net-conf.json"

@@ -11,9 +11,9 @@ import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _grpc, _host, _netlink, _network
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
+from .. import _protobuf
+from .._host import _files, _grpc, _host, _netlink, _network
+from . import _model
 
 NAMESPACE_PATTERNS = ("/run/netns/*", "/run/docker/netns/*")
 """Where container runtimes keep the network namespaces of pods."""

@@ -14,10 +14,10 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Union
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _netlink
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model, _pods
+from .. import _effects
+from .._effects import Difference
+from .._host import _files, _host, _netlink
+from . import _model, _pods
 
 Address = Union[ipaddress.IPv4Address, ipaddress.IPv6Address]
 

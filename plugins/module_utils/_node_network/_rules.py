@@ -11,10 +11,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _polling
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
+from .. import _effects
+from .._effects import Difference
+from .._host import _files, _host, _http, _polling
+from . import _model
 
 IPTABLES = {4: "iptables", 6: "ip6tables"}
 FAMILIES = {4: "ip", 6: "ip6"}

@@ -12,10 +12,10 @@ import urllib.parse
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import compute_prefix_end
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _grpc, _host, _http
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _model
+from .. import _protobuf
+from .._etcd._model import compute_prefix_end
+from .._host import _files, _grpc, _host, _http
+from . import _model
 
 MAX_SAMPLED_NODES = 16
 """How many other nodes are read at most.

@@ -15,23 +15,12 @@ import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
-    Announcements,
-    Endpoint,
-    FlannelConfig,
-    NodeSubnets,
-)
+from .. import _effects
+from .._effects import Difference
+from ._model import Announcements, Endpoint, FlannelConfig, NodeSubnets
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host._netlink import (
-        Address,
-        Interface,
-        Link,
-        Neighbour,
-        Route,
-    )
+    from .._host._netlink import Address, Interface, Link, Neighbour, Route
 
 OVERHEAD = {"host-gw": 0, "vxlan": 50, "wireguard": 80}
 """By how many bytes flanneld makes the MTU of pods smaller than that of the uplink. Other backends are not compared."""

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _object_text
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
+from .._kubernetes import _client, _object_text
+from ._model import (
     MANAGER,
     Manifest,
     RestoreError,

@@ -19,13 +19,9 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import BinaryIO
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _throwaway
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
-    Manifest,
-    RestoreError,
-    StoredName,
-)
+from .._host import _host, _throwaway
+from .._kubernetes import _client
+from ._model import Manifest, RestoreError, StoredName
 
 # These addresses are in the network of the sandbox.
 ETCD_URL = "http://127.0.0.1:12379"

@@ -9,8 +9,8 @@ import json
 from collections.abc import Iterable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import BATCH_BYTES, Manifest
+from .._kubernetes import _client
+from ._model import BATCH_BYTES, Manifest
 
 
 def read_objects(client: _client.Client, references: Iterable[Manifest], *, namespace: str) -> list[dict[str, Any]]:

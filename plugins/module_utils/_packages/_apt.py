@@ -14,8 +14,8 @@ import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks, _model
+from .._host import _files, _host
+from . import _locks, _model
 
 COMMAND_TIMEOUT = 1800
 INDEX = "Packages"

@@ -13,8 +13,8 @@ import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _platform
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _model
+from .._host import _host, _platform
+from . import _model
 
 COMMAND_TIMEOUT = 1800
 VARIABLES_DIRECTORY = "/etc/dnf/vars"

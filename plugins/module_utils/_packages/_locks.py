@@ -14,7 +14,7 @@ import struct
 import time
 from collections.abc import Callable, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes
+from .._host import _files, _host, _processes
 
 TIMEOUT = 1800
 """Seconds to wait by default. The first automatic update of a new server may have months to catch up on."""

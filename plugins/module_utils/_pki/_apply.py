@@ -15,8 +15,8 @@ import os
 from collections.abc import Collection, Mapping
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _users
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model, _observe
+from .._host import _files, _host, _http, _users
+from . import _model, _observe
 
 NEW_SUFFIX = ".new"
 

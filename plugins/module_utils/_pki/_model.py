@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from .. import _component_table
 
 AUTHORITIES = ("kubernetes", "etcd", "front_proxy")
 POOLS = "pools"

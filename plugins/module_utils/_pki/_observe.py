@@ -8,10 +8,10 @@ from __future__ import annotations
 import dataclasses
 from typing import TYPE_CHECKING, Any, Optional, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
+from .._host import _files
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Certificate, Sections
+    from .._host_observation import Certificate, Sections
 
 RECORD = _files.STATE_DIRECTORY + "/certificates.json"
 

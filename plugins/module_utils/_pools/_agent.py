@@ -20,18 +20,12 @@ import sys
 import time
 from typing import Any, NoReturn, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _http, _trust_store, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import (
-    _credentials,
-    _machine,
-    _model,
-    _preparation,
-    _request,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _reset_plan
+from .._components import _model as _components_model
+from .._host import _files, _host, _http, _trust_store, _units
+from .._kubernetes import _client
+from .._reset import _reset_plan
+from . import _credentials, _machine, _model, _preparation, _request
+from ._definition import Definition
 
 # The user data writes the first file, and its loader the next two.
 JOIN_PATH = f"{_credentials.DIRECTORY}/join.json"

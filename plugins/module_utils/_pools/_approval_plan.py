@@ -11,9 +11,9 @@ import json
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan, _node_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model, _request
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._kubernetes import _cloud_plan, _node_plan
+from .._timestamp import parse_api_time
+from . import _model, _request
 
 WORKER_LABEL = "node-role.kubernetes.io/worker"
 

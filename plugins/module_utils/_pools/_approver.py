@@ -15,11 +15,11 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _lease
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _approval_plan, _model, _request
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._host import _host, _http
+from .._kubernetes import _client, _lease
+from .._problem import show_name, to_one_line
+from .._timestamp import parse_api_time
+from . import _approval_plan, _model, _request
 
 SETTINGS_PATH = _client.CONFIG_MAPS.path(name=_model.APPROVER_OBJECT, namespace=_model.NAMESPACE)
 REQUEST_QUERY = {"labelSelector": _request.POOL_LABEL}

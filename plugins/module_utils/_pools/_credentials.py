@@ -12,9 +12,9 @@ import base64
 import os
 import time
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _request
+from .._host import _files, _host
+from .._kubernetes import _client
+from . import _request
 
 DIRECTORY = "/etc/kubernetes/pool"
 KEY = f"{DIRECTORY}/node.key"

@@ -19,24 +19,16 @@ import urllib.request
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _reservations
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _apply as _artifacts_apply
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _apply, _observe, _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import (
-    _files,
-    _host,
-    _http,
-    _network,
-    _platform,
-    _system,
-    _units,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _credentials, _model, _request
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _host_reset, _reset_plan
+from .. import _component_table, _reservations
+from .._artifacts import _apply as _artifacts_apply
+from .._artifacts import _observe as _artifacts_observe
+from .._components import _apply, _observe, _outdated_pods
+from .._components import _model as _components_model
+from .._host import _files, _host, _http, _network, _platform, _system, _units
+from .._packages import _locks
+from .._reset import _host_reset, _reset_plan
+from . import _credentials, _model, _request
+from ._definition import Definition
 
 PACKAGE_SECONDS = 900
 

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _fapolicyd, _firewall, _kernel_modules, _selinux
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities, _files, _host, _system, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import SystemSettings
+from .. import _fapolicyd, _firewall, _kernel_modules, _selinux
+from .._components import _observe
+from .._host import _abilities, _files, _host, _system, _units
+from ._definition import SystemSettings
 
 
 def prepare(system: SystemSettings) -> None:

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
+from .._kubernetes import _readiness
+from .._problem import show_hosts, to_one_line
+from . import _model
 
 
 def build_release_patch(node: _model.Node, target: str, *, now: float) -> dict[str, Any]:

@@ -18,9 +18,9 @@ import textwrap
 from collections.abc import Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from .. import _names
+from .._kubernetes import _client
+from . import _model
 
 PATH = _client.SIGNING_REQUESTS.path()
 POOL_LABEL = "quorate.io/pool"

@@ -8,15 +8,9 @@ from __future__ import annotations
 import itertools
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import Volume
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import (
-    _reset_apply,
-    _reset_observe,
-    _reset_plan,
-    _runtime_data,
-    _volumes_observe,
-)
+from .._host import _files, _host, _units
+from .._kubernetes._volumes import Volume
+from . import _reset_apply, _reset_observe, _reset_plan, _runtime_data, _volumes_observe
 
 
 class HostReset:

@@ -11,7 +11,7 @@ import re
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from .. import _component_table
 
 _OUR_CHAIN = re.compile(r"(KUBE|CNI|FLANNEL)-")
 _OUR_JUMP = re.compile(r" (-j|-g) (KUBE|CNI|FLANNEL)-")

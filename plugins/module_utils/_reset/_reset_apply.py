@@ -11,13 +11,8 @@ import shutil
 import signal
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _units, _users
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import (
-    _remains,
-    _reset_observe,
-    _reset_plan,
-    _volumes_observe,
-)
+from .._host import _files, _host, _units, _users
+from . import _remains, _reset_observe, _reset_plan, _volumes_observe
 
 STOP_SECONDS = 30.0
 GONE_SECONDS = 10.0

@@ -11,15 +11,15 @@ import shutil
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _observe as _artifacts_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _observe as _components_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host, _processes, _units, _users
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import SUBNET_FILE
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply as _pki_apply
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _observe as _pki_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_plan
+from .._artifacts import _observe as _artifacts_observe
+from .._components import _model as _components_model
+from .._components import _observe as _components_observe
+from .._components import _outdated_pods
+from .._host import _files, _host, _processes, _units, _users
+from .._node_network._model import SUBNET_FILE
+from .._pki import _apply as _pki_apply
+from .._pki import _observe as _pki_observe
+from . import _remains, _reset_plan
 
 FAMILIES = ("iptables", "ip6tables")
 COMPONENT_RECORDS = "components"

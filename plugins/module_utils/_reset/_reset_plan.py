@@ -14,7 +14,7 @@ import posixpath
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from .. import _component_table
 
 RUNTIMES = tuple(reversed(_component_table.list_role_components("container_runtime")))
 """Components of container runtimes, in the order in which they are stopped: each before those that it needs."""

@@ -13,8 +13,8 @@ import itertools
 import os
 from collections.abc import Collection, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _data_directories
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from .._components import _data_directories
+from .._host import _files, _host
 
 _CONTAINERD_ENTRIES = ("io.containerd.*", "runc", "tmpmounts")
 _STORAGE_DRIVERS = ("btrfs", "fuse-overlayfs", "overlay", "overlay2", "vfs", "zfs")

@@ -10,9 +10,9 @@ import glob
 import os
 from collections.abc import Collection, Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import Volume
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _remains, _reset_observe
+from .._host import _files
+from .._kubernetes._volumes import Volume
+from . import _remains, _reset_observe
 
 LOCAL_VOLUME_PATTERN = "pods/*/volumes/kubernetes.io~local-volume/*"
 

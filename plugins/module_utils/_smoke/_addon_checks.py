@@ -8,18 +8,12 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Collection, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
-    _cluster,
-    _dns,
-    _node_verdict,
-    _objects,
-    _web,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CheckOutcome, SmokeFinding
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import BALANCED, READER, WRITER
+from .._kubernetes import _client
+from .._kubernetes._model import KubernetesObject
+from .._problem import to_one_line
+from . import _cluster, _dns, _node_verdict, _objects, _web
+from ._model import CheckOutcome, SmokeFinding
+from ._objects import BALANCED, READER, WRITER
 
 PROVISIONER_CAUSE = (
     "The provisioner is down, or its helper pod fails. "

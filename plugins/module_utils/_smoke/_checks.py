@@ -16,34 +16,13 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple, TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import (
-    _addon_checks,
-    _cluster,
-    _dns,
-    _network_verdict,
-    _node_verdict,
-    _objects,
-    _scheduler_verdict,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import (
-    LARGE,
-    TCP,
-    UDP,
-    CheckOutcome,
-    SmokeFinding,
-    format_count,
-    merge_findings,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._network_verdict import NetworkPath
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import (
-    CLIENT,
-    ROLLING,
-    SERVER,
-    build_pod_name,
-)
+from .._kubernetes import _client, _readiness
+from .._kubernetes._model import KubernetesObject
+from .._problem import show_hosts, to_one_line
+from . import _addon_checks, _cluster, _dns, _network_verdict, _node_verdict, _objects, _scheduler_verdict
+from ._model import LARGE, TCP, UDP, CheckOutcome, SmokeFinding, format_count, merge_findings
+from ._network_verdict import NetworkPath
+from ._objects import CLIENT, ROLLING, SERVER, build_pod_name
 
 Key = TypeVar("Key")
 Request = TypeVar("Request")

@@ -9,11 +9,11 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._volumes import VOLUMES
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns, _objects
+from .._host import _host
+from .._kubernetes import _client
+from .._kubernetes._model import KubernetesObject
+from .._kubernetes._volumes import VOLUMES
+from . import _dns, _objects
 
 MANAGER = "quorate-smoke-test"
 POLL_SECONDS = 0.5

@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterable, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ADDONS
+from .._component_table import ADDONS
 
 CHECKS = {
     "nodes": "Nodes are Ready",

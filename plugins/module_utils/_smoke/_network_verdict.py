@@ -8,14 +8,8 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import (
-    LARGE,
-    TCP,
-    UDP,
-    SmokeFinding,
-    merge_findings,
-)
+from .._problem import show_hosts
+from ._model import LARGE, TCP, UDP, SmokeFinding, merge_findings
 
 MAX_PEERS = 9
 """Number of other nodes that each client sends to. So the requests grow with the nodes, and not with their square."""

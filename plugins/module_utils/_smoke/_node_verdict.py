@@ -10,15 +10,10 @@ import itertools
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import (
-    CheckOutcome,
-    SmokeFinding,
-    format_count,
-    merge_findings,
-)
+from .._kubernetes import _readiness
+from .._kubernetes._model import KubernetesObject
+from .._problem import show_hosts, to_one_line
+from ._model import CheckOutcome, SmokeFinding, format_count, merge_findings
 
 # Words in the message of a kubelet, and the cause that they point to. The first match counts.
 POD_CAUSES = (

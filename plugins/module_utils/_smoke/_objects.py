@@ -19,7 +19,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
+from .._kubernetes._model import KubernetesObject
 
 PREFIX = "quorate-smoke-test-"
 LABEL = "quorate.io/smoke-test"

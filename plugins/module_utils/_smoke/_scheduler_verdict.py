@@ -13,11 +13,11 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _objects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import SmokeFinding
+from .._kubernetes import _readiness
+from .._kubernetes._model import KubernetesObject
+from .._problem import to_one_line
+from . import _objects
+from ._model import SmokeFinding
 
 CONFIGURATION_CAUSE = "The configuration of the scheduler turns this rule off, or an admission webhook changes pods."
 

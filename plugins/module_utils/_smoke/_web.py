@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _http
+from .._host import _http
 
 PORTS = {"http": 80, "https": 443}
 

@@ -9,15 +9,11 @@ import dataclasses
 from collections.abc import Iterator
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model, _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _manifests_plan,
-    _refused_pods,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, get_field
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
+from .._addons import _model, _observe
+from .._kubernetes import _client, _manifests_plan, _refused_pods
+from . import _reader
+from ._model import Symptom, get_field
+from ._reader import ProbeContext
 
 WORKLOADS = {"DaemonSet": _reader.DAEMON_SETS, "Deployment": _reader.DEPLOYMENTS, "StatefulSet": _reader.STATEFUL_SETS}
 MAX_ADDONS = 200

@@ -11,19 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    OTHER_ADDRESS,
-    SILENT,
-    Symptom,
-    format_name,
-    get_creation_time,
-    get_field,
-    is_terminating,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
+from .._kubernetes._model import KubernetesObject
+from .._smoke import _dns
+from . import _reader
+from ._model import OTHER_ADDRESS, SILENT, Symptom, format_name, get_creation_time, get_field, is_terminating
+from ._reader import Listing, ProbeContext
 
 NAMESPACE = "kube-system"
 SERVICE = "kube-dns"

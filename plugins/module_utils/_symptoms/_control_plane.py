@@ -7,15 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state, _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    CLOUD_CONTROLLER,
-    Symptom,
-    attach_object,
-    get_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._kubernetes import _cluster_state, _readiness
+from .._timestamp import parse_api_time
+from ._model import CLOUD_CONTROLLER, Symptom, attach_object, get_field
+from ._reader import Listing, ProbeContext
 
 LEASES = Listing(
     "/apis/coordination.k8s.io/v1", "leases", fields=f"metadata.namespace={_cluster_state.LEASE_NAMESPACE}"

@@ -14,10 +14,10 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _cluster_dns, _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom, get_field
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
+from .._smoke import _dns
+from . import _cluster_dns, _reader
+from ._model import Symptom, get_field
+from ._reader import Listing, ProbeContext
 
 ROOT_ZONE = "."
 RESOLVED = ("", "NXDOMAIN")

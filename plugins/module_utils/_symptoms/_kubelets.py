@@ -13,10 +13,10 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _nodes
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import SILENT, Symptom, get_field
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
+from .._kubernetes import _client
+from . import _nodes
+from ._model import SILENT, Symptom, get_field
+from ._reader import ProbeContext
 
 ANSWER_SECONDS = 7.0
 TOTAL_SECONDS = 10.0

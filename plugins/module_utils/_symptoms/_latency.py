@@ -16,10 +16,10 @@ from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model, _pod_creation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
+from .._kubernetes import _client
+from . import _model, _pod_creation
+from ._model import Symptom
+from ._reader import ProbeContext
 
 WINDOW_SECONDS = 3.0
 """Even an idle cluster writes in this time, because leaders renew their Leases."""

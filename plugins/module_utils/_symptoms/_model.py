@@ -13,8 +13,8 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._kubernetes._model import KubernetesObject
+from .._timestamp import parse_api_time
 
 # The names of the probes.
 CONDITIONS = "conditions"

@@ -8,14 +8,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    Symptom,
-    get_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._kubernetes import _readiness
+from .._kubernetes._model import KubernetesObject
+from .._timestamp import parse_api_time
+from ._model import Symptom, get_field
+from ._reader import ProbeContext
 
 CONDITION_TAINTS = {
     "node.kubernetes.io/disk-pressure": "DiskPressure",

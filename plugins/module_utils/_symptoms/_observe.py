@@ -11,9 +11,9 @@ from collections.abc import Callable, Hashable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import (
+from .._kubernetes import _client
+from .._kubernetes._model import KubernetesObject
+from . import (
     _addons,
     _cluster_dns,
     _control_plane,
@@ -30,11 +30,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms impor
     _webhooks,
     _workloads,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    ProbeResult,
-    Symptom,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ApiReader, ProbeContext
+from ._model import ProbeResult, Symptom
+from ._reader import ApiReader, ProbeContext
 
 PAUSE_SECONDS = 4.0
 """The pause before a probe is repeated. A leader renews its Lease every 2 s."""

@@ -10,14 +10,11 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model, _reader, _webhooks
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    Symptom,
-    get_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
+from .._kubernetes import _client
+from .._kubernetes._model import KubernetesObject
+from . import _model, _reader, _webhooks
+from ._model import Symptom, get_field
+from ._reader import ProbeContext
 
 ADMISSION_SECONDS = 40.0
 """An API server gives up after 34 s, and then names the webhook that it has waited for."""

@@ -14,13 +14,13 @@ import time
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _kubelet_settings
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _network, _system
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network import _pods
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
+from .._components import _kubelet_settings
+from .._host import _network, _system
+from .._node_network import _pods
+from .._smoke import _dns
 
 if TYPE_CHECKING:
-    from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Dns, DnsLookup
+    from .._host_observation import Dns, DnsLookup
 
 MAX_SERVERS = 3
 """A resolver ignores further ones."""

@@ -14,9 +14,9 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional, TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import get_field
+from .._kubernetes import _client
+from .._kubernetes._model import KubernetesObject
+from ._model import get_field
 
 ANSWER_SECONDS = 15.0
 TOTAL_SECONDS = 90.0

@@ -13,9 +13,9 @@ import glob
 import os
 from collections.abc import Collection
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _kubelet_settings
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._reset import _runtime_data
+from .._components import _kubelet_settings
+from .._host import _files
+from .._reset import _runtime_data
 
 FIXED_DIRECTORIES = ("/var/log/containers", "/run/netns", "/var/lib/cni")
 NEEDED_BYTES = 1 << 20

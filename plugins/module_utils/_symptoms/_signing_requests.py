@@ -7,14 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    Symptom,
-    attach_object,
-    get_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._kubernetes import _readiness
+from .._timestamp import parse_api_time
+from ._model import Symptom, attach_object, get_field
+from ._reader import Listing, ProbeContext
 
 SIGNING_REQUESTS = Listing("/apis/certificates.k8s.io/v1", "certificatesigningrequests")
 

@@ -7,16 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    Symptom,
-    attach_object,
-    format_name,
-    get_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._kubernetes._model import KubernetesObject
+from .._timestamp import parse_api_time
+from . import _reader
+from ._model import Symptom, attach_object, format_name, get_field
+from ._reader import Listing, ProbeContext
 
 NAMESPACES = Listing("/api/v1", "namespaces", fields="status.phase=Terminating")
 PODS = Listing("/api/v1", "pods", metadata_only=True)

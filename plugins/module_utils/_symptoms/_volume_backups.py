@@ -9,25 +9,12 @@ import base64
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _volume_snapshots
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    LAST_BACKUP,
-    Symptom,
-    attach_object,
-    format_name,
-    get_creation_time,
-    get_field,
-    is_terminating,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import (
-    CLAIMS,
-    EXCLUDED_VOLUMES,
-    Listing,
-    ProbeContext,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._kubernetes import _client
+from .._kubernetes._model import KubernetesObject
+from .._timestamp import parse_api_time
+from . import _volume_snapshots
+from ._model import LAST_BACKUP, Symptom, attach_object, format_name, get_creation_time, get_field, is_terminating
+from ._reader import CLAIMS, EXCLUDED_VOLUMES, Listing, ProbeContext
 
 CLAIM_LABEL = "velero.io/pvc-uid"
 BACKUP_LABEL = "velero.io/backup-uid"

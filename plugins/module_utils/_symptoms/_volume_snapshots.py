@@ -12,12 +12,9 @@ from __future__ import annotations
 import fnmatch
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    get_creation_time,
-    get_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._kubernetes._model import KubernetesObject
+from .._timestamp import parse_api_time
+from ._model import get_creation_time, get_field
 
 WITHOUT_DRIVER = ("hostPath", "local", "nfs")
 

@@ -14,14 +14,11 @@ from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _pod_creation, _reader, _webhooks
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    Symptom,
-    get_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
+from .._kubernetes import _client
+from .._kubernetes._model import KubernetesObject
+from . import _pod_creation, _reader, _webhooks
+from ._model import Symptom, get_field
+from ._reader import ProbeContext
 
 FAILED_CALL = re.compile(r'failed calling webhook "([^"]+)"')
 

@@ -14,14 +14,11 @@ from collections.abc import Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    Symptom,
-    get_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
+from .._kubernetes import _client
+from .._kubernetes._model import KubernetesObject
+from . import _reader
+from ._model import Symptom, get_field
+from ._reader import Listing, ProbeContext
 
 CONFIGURATIONS = {
     kind: Listing("/apis/admissionregistration.k8s.io/v1", f"{kind}s", page=100)

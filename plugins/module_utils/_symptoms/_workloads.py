@@ -12,19 +12,12 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _reader
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
-    Symptom,
-    attach_object,
-    format_name,
-    get_creation_time,
-    get_field,
-    is_terminating,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import Listing, ProbeContext
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
+from .._kubernetes import _readiness
+from .._kubernetes._model import KubernetesObject
+from .._timestamp import parse_api_time
+from . import _reader
+from ._model import Symptom, attach_object, format_name, get_creation_time, get_field, is_terminating
+from ._reader import Listing, ProbeContext
 
 UNSCHEDULED = Listing("/api/v1", "pods", fields="spec.nodeName=,status.phase=Pending", page=200)
 WITHOUT_ADDRESS = Listing(

@@ -10,8 +10,8 @@ import urllib.parse
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import Member
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
+from .._etcd._model import Member
+from .._names import to_node_name
 
 MASTER_LABEL = "node-role.kubernetes.io/control-plane"
 SERVER_PATTERN = re.compile(r"(?m)^ *server (\S+) ([\d.]+):(\d+)")

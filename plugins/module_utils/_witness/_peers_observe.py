@@ -13,10 +13,10 @@ import socket
 from collections.abc import Collection, Mapping, Sequence
 from typing import TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _http
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._witness import _peers
+from .._etcd import _client, _model
+from .._host import _host, _http
+from .._kubernetes import _observe
+from . import _peers
 
 
 class PeerObservation(TypedDict):

@@ -14,11 +14,11 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _executions, _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from .._common._facts import _cluster_topology
+from .._common._facts._cluster_topology import Topology
+from .._common._run_files import _executions, _journal
+from .._state._pki import _authority
+from . import _host_action
 
 INSTALLER = "quorate:installer"
 INSTALLER_GROUP = "system:masters"

@@ -10,7 +10,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _plain
+from .._common import _plain
 
 
 def validate(action: ActionBase, specification: Mapping[str, Any]) -> dict[str, Any]:

@@ -15,14 +15,10 @@ from typing import Any, ClassVar
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _contact, _short_diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import (
-    _implied_changes,
-    _journal,
-    _new_hosts,
-)
+from .._common import _ansible
+from .._common._facts import _cluster_topology, _observation
+from .._common._run_files import _implied_changes, _journal, _new_hosts
+from . import _arguments, _contact, _short_diff
 
 MAX_DETAILS = 100
 """A host may return a plan of any length."""

@@ -14,10 +14,10 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _contact_causes, _ssh_login
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+from ...module_utils._problem import show_hosts, to_one_line
+from .._common._run_files import _run_folder
+from . import _contact_causes, _ssh_login
+from ._contact_causes import ContactProblem
 
 FOLDER = "contact"
 HEADING = "The run cannot use these hosts:"

@@ -12,8 +12,8 @@ import dataclasses
 import re
 from collections.abc import Callable, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _ssh_login
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._ssh_login import Login
+from . import _ssh_login
+from ._ssh_login import Login
 
 ASK_FOR_PASSWORD = "--ask-become-pass"
 INTRODUCTION = "Cannot use this host, because "

@@ -12,10 +12,10 @@ from typing import Any, ClassVar
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _contact, _contact_causes
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _executions, _journal
+from .._common import _ansible
+from .._common._facts import _observation
+from .._common._run_files import _executions, _journal
+from . import _base, _contact, _contact_causes
 
 INTERPRETER = "ansible_python_interpreter"
 

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._host import HostError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _locks
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _executions
+from ...module_utils._host._host import HostError
+from ...module_utils._packages import _locks
+from ...module_utils._problem import to_one_line
+from .._common._run_files import _executions
+from . import _base, _host_action
 
 MODULE = "quorate.kubernetes.package_locks_info"
 TIMEOUT_VARIABLE = "node_package_lock_timeout"

@@ -13,12 +13,8 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import (
-    _journal,
-    _new_hosts,
-    _run_folder,
-)
+from .._common._facts._cluster_topology import Topology
+from .._common._run_files import _journal, _new_hosts, _run_folder
 
 MAX_COMPARED_CHARACTERS = 100_000
 """Ansible prints no larger diff by default, and comparing the lines could take very long."""

@@ -8,8 +8,8 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from .._state._pki import _authority
+from . import _api
 
 
 def _merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:

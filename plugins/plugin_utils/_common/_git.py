@@ -17,7 +17,7 @@ from collections.abc import Iterable
 
 from ansible.utils.display import Display
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from . import _local
 
 IGNORE_FILE = ".gitignore"
 HEADER = "# Added by quorate.kubernetes: secrets, and the state of this control node."

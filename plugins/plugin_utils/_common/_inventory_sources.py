@@ -11,8 +11,8 @@ import re
 import shlex
 from collections.abc import Iterable, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ...module_utils._problem import Problem
+from . import _ansible
 
 
 def _is_ignored(name: str) -> bool:

@@ -15,7 +15,7 @@ import tempfile
 from collections.abc import Iterator
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _host
+from ...module_utils._host import _files, _host
 
 DIRECTORY_MODE = 0o700
 FILE_MODE = 0o600

@@ -13,10 +13,10 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.modules import artifacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _templates
+from ...module_utils._artifacts._plan import ArtifactError
+from ...modules import artifacts
+from .._common._facts import _cluster_topology
+from .._settings._variables import _expressions, _templates
 
 _STAND_IN = "control-node"
 

@@ -15,14 +15,14 @@ import time
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _inventory_records, _memory
+from ...module_utils._pki import _model
+from .._common import _local
+from .._common._facts import _cluster_topology, _observation
+from .._common._formats import _x509
+from .._settings._hosts import _expulsion
+from .._state._expulsion import _authorization
+from .._state._pki import _authority
+from .._state._records import _inventory_records, _memory
 
 CA_NAME = "kubernetes"
 HOW_TO_LIFT = f"To lift a ban, write its line into {_expulsion.FILE} with the current time as its end"

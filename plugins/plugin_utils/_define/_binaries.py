@@ -14,14 +14,14 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _inventory_sources
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._run_memory import RequestCache
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._sources import ArtifactResolver
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import KUBERNETES
+from ...module_utils._artifacts import _plan
+from ...module_utils._host_observation import Observation
+from .._common import _ansible, _inventory_sources
+from .._common._run_files import _run_folder
+from .._settings._versions import _trial
+from .._settings._versions._versions import KUBERNETES
+from ._artifacts._run_memory import RequestCache
+from ._artifacts._sources import ArtifactResolver
 
 
 def expand(

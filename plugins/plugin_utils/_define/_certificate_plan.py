@@ -11,13 +11,13 @@ import time
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _plan
+from ...module_utils import _component_table
+from ...module_utils._host_observation import Observation
+from ...module_utils._pki import _model
+from .._common._formats import _x509
+from .._state._expulsion import _authorization
+from .._state._pki import _authority, _plan
+from . import _bans
 
 if TYPE_CHECKING:
     from cryptography import x509

@@ -10,11 +10,11 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import File as ObservedFile
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _unit_protection
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _templates
+from ...module_utils._components import _model as _components_model
+from ...module_utils._host_observation import File as ObservedFile
+from .._common._plain import to_plain
+from .._settings._variables import _templates
+from . import _unit_protection
 
 
 class DefinitionError(Exception):

@@ -14,12 +14,10 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ARCHITECTURES, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _artifact_settings, _binaries
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._expressions import (
-    ExpressionError,
-)
+from ...module_utils import _component_table
+from ...module_utils._artifacts._plan import ARCHITECTURES, ArtifactError
+from .._settings._variables._expressions import ExpressionError
+from . import _artifact_settings, _binaries
 
 
 def fetch(action: ActionBase, task_vars: Mapping[str, Any], package: str) -> Path:

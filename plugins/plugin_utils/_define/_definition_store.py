@@ -17,9 +17,9 @@ import shutil
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _references
+from .._common._facts import _observation
+from .._common._run_files import _journal, _run_folder
+from .._settings._variables import _expressions, _references
 
 with contextlib.suppress(ImportError):  # _x509.py reports it.
     from cryptography.fernet import Fernet, InvalidToken

@@ -15,19 +15,11 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import (
-    _component_definitions,
-    _definition_store,
-    _in_roles,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _templates,
-    _visible_roles,
-)
+from .._common import _ansible
+from .._common._facts import _cluster_topology
+from .._common._run_files import _journal
+from .._settings._variables import _expressions, _templates, _visible_roles
+from . import _component_definitions, _definition_store, _in_roles
 
 HOOKS_AROUND_THE_RUN = frozenset({"before_run", "after_run", "before_upgrade", "after_upgrade"})
 """Any other hook runs between two tasks that read a definition, and may change a file or a host that it comes from."""

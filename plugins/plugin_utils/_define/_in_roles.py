@@ -14,13 +14,9 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _references,
-    _templates,
-)
+from .._common import _ansible
+from .._common._plain import to_plain
+from .._settings._variables import _expressions, _references, _templates
 
 _UNDEFINED_NAME = re.compile(r"'(\w+)' (?:is undefined|not defined|was found)|with this name: (\w+)")
 

@@ -17,7 +17,7 @@ from typing import Any, Union
 import jinja2
 from jinja2 import nodes
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _jinja
+from .._common._formats import _jinja
 
 Marks = Union[bool, Mapping[Any, "Marks"]]
 """Where a value has a placeholder: nowhere, anywhere, or below these keys."""

@@ -19,21 +19,11 @@ from typing import Any
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.modules import artifacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import (
-    _certificate_plan,
-    _component_definitions,
-    _host_definition,
-    _in_roles,
-    _views,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _templates,
-    _visible_roles,
-)
+from ...modules import artifacts
+from .._common import _ansible
+from .._common._facts import _cluster_topology
+from .._settings._variables import _expressions, _templates, _visible_roles
+from . import _certificate_plan, _component_definitions, _host_definition, _in_roles, _views
 
 HOST = "quorate-mark-of-host"
 """Its name in the inventory."""

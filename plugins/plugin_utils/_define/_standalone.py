@@ -12,9 +12,9 @@ import json
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ComponentRow
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._templates import ROLES
+from ...module_utils import _component_table
+from ...module_utils._component_table import ComponentRow
+from .._settings._variables._templates import ROLES
 
 CA = "/etc/kubernetes/pki/ca.crt"
 RBAC = "rbac.authorization.k8s.io"

@@ -24,8 +24,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model, _unit_file
+from ...module_utils import _component_table
+from ...module_utils._components import _model, _unit_file
 
 # Guaranteed pods have the OOM score -997, and all others a positive one. Other services have the weight 100.
 AUXILIARY = {"OOMScoreAdjust": "-900"}

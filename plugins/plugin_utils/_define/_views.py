@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from .._common import _ansible
+from .._common._plain import to_plain
+from .._settings._variables import _expressions
 
 
 class _View(_ansible.LazyMapping):

@@ -14,15 +14,15 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall, _selinux
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import UNCHECKED_FILE
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host, Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import FIXED_SETTINGS_FILES
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._system_packages import VIRTUAL_ADDRESS
+from ...module_utils import _firewall, _selinux
+from ...module_utils._components import _outdated_pods
+from ...module_utils._connections._model import UNCHECKED_FILE
+from ...module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
+from ...module_utils._etcd._snapshot_plan import UPLOAD_KIND
+from ...module_utils._host_observation import Observation
+from .._common._facts._cluster_topology import Host, Topology
+from .._settings._network._network import FIXED_SETTINGS_FILES
+from .._settings._system_packages import VIRTUAL_ADDRESS
 
 COMMANDS = ("conntrack", "haproxy", "ipset", "iptables", "mount", "nft", "openssl")
 BOOTSTRAP_FILE = "/etc/etcd/bootstrap.env"

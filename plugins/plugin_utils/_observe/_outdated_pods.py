@@ -8,8 +8,8 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
+from ...module_utils._host_observation import Observation
+from ...module_utils._problem import show_hosts, to_one_line
 
 DRAIN_OPTION = "-e workers_drain=true"
 """The option with which site drains such nodes, and ends the pods that stay."""

@@ -9,7 +9,7 @@ import shlex
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _run_report
+from . import _run_report
 
 
 def format_report(failures: Mapping[str, Mapping[str, Any]], *, command: str, restarted: Sequence[str] = ()) -> str:

@@ -12,9 +12,9 @@ from __future__ import annotations
 import collections
 from collections.abc import Iterable, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _plan_file
+from ...module_utils._problem import show_hosts, to_one_line
+from .._common._run_files import _journal
+from .._plan._run import _plan_file
 
 MAX_BYTES = 60_000
 """A comment on GitHub may have 65,536 characters."""

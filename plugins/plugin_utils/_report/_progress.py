@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import Component, ReadinessChecks
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import ComponentStep, is_interrupting
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ...module_utils._components._model import Component, ReadinessChecks
+from ...module_utils._components._plan import ComponentStep, is_interrupting
+from ...module_utils._problem import to_one_line
 
 MAX_SETTINGS = 100
 

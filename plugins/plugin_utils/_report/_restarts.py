@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Sections
+from ...module_utils._host_observation import Observation, Sections
 
 SHOWN_HOSTS = 10
 

@@ -13,14 +13,9 @@ import os
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
-    show,
-    show_hosts,
-    strip_unprintable,
-    to_one_line,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _contact
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
+from ...module_utils._problem import show, show_hosts, strip_unprintable, to_one_line
+from .._action import _contact
+from .._action._contact_causes import ContactProblem
 
 # Plays of one file in this directory belong together.
 STAGES = "stages"

@@ -12,18 +12,8 @@ import textwrap
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
-    show_hosts,
-    strip_unprintable,
-    to_one_line,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import (
-    CHECKS,
-    FAILED,
-    CheckOutcome,
-    SmokeFinding,
-    format_count,
-)
+from ...module_utils._problem import show_hosts, strip_unprintable, to_one_line
+from ...module_utils._smoke._model import CHECKS, FAILED, CheckOutcome, SmokeFinding, format_count
 
 SHOWN_FINDINGS = 5
 MAX_TEXT_LENGTH = 1000

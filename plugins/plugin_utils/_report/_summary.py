@@ -11,16 +11,11 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _contact
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files._journal import (
-    CLUSTER,
-    CONTROL_NODE,
-    TASK,
-    Change,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _restarts, _run_report
+from ...module_utils._problem import show_hosts, to_one_line
+from .._action import _contact
+from .._action._contact_causes import ContactProblem
+from .._common._run_files._journal import CLUSTER, CONTROL_NODE, TASK, Change
+from . import _restarts, _run_report
 
 SHOWN_LINES = 40
 SHOWN_HOSTS = 8

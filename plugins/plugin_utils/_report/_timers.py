@@ -13,8 +13,8 @@ import os
 import re
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _host, _units
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ...module_utils._host import _host, _units
+from .._common import _local
 
 UNIT_DIRECTORY = "/etc/systemd/system"
 

@@ -10,9 +10,9 @@ import statistics
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run._window import Turn
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._run_report import format_duration
+from ...module_utils._problem import show_hosts
+from .._plan._run._window import Turn
+from ._run_report import format_duration
 
 SHOWN_HOSTS = 20
 

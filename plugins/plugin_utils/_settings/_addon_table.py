@@ -15,10 +15,10 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import HealthCondition
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ...module_utils import _component_table
+from ...module_utils._addons._model import HealthCondition
+from ...module_utils._kubernetes._manifests_plan import ObjectIdentity
+from ._model import Inventory
 
 EXTRA = "addons_extra"
 

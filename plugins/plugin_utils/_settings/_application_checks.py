@@ -11,16 +11,13 @@ import json
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _addon_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _pool_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import (
-    PODS_IPV6,
-    SERVICES_IPV6,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network_plugin import Findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._variable_rules import HOST_PATHS
+from ...module_utils._problem import Problem, show
+from . import _addon_table
+from ._hosts import _pool_checks
+from ._model import Inventory
+from ._network._network import PODS_IPV6, SERVICES_IPV6
+from ._network._network_plugin import Findings
+from ._values._variable_rules import HOST_PATHS
 
 ADDRESSES = "addons_load_balancer_addresses"
 DIRECTORY = "addons_storage_directory"

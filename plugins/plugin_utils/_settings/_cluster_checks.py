@@ -10,22 +10,15 @@ import json
 import re
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    is_domain,
-    is_label,
-    is_port,
-    parse_endpoint,
-    parse_ipv4_address,
-    parse_ipv4_network,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _application_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _pool_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import KUBERNETES, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network_plugin import NodeSubnets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _version_checks
+from ...module_utils._etcd._model import DATA_DIRECTORY, EVENTS_DIRECTORY
+from ...module_utils._names import is_domain, is_label, is_port, parse_endpoint, parse_ipv4_address, parse_ipv4_network
+from ...module_utils._problem import Problem, show, show_hosts
+from . import _application_checks
+from ._hosts import _pool_checks
+from ._model import KUBERNETES, Inventory
+from ._network import _network
+from ._network._network_plugin import NodeSubnets
+from ._versions import _version_checks
 
 MIN_SERVICE_ADDRESSES = 16
 MAX_SERVICE_ADDRESSES = 1 << 20  # API servers refuse a larger one

@@ -12,11 +12,11 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import check_host_address
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion, _replacement
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial, _versions
+from ...module_utils import _go_flags
+from ...module_utils._names import check_host_address
+from ._hosts import _expulsion, _replacement
+from ._sizes import _initial_defaults
+from ._versions import _trial, _versions
 
 GROUPS = ("masters", "workers", "etcd", "etcd_spares")
 # Groups that the playbook remove creates: hosts to remove completely, and hosts to remove only from etcd.

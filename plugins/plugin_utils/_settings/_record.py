@@ -8,7 +8,7 @@ from __future__ import annotations
 import datetime
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
+from ...module_utils._problem import show
 
 TIME = r"\d{4}-\d\d-\d\d(?:[T ][\d:.]+ ?(?:Z|UTC|[+-][\d:]+)?)?"
 """A time as people and the command date write it."""

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ...module_utils._etcd._snapshot_plan import UPLOAD_KIND
+from .._common._facts._cluster_topology import Topology
 
 VIRTUAL_ADDRESS = {"ip": "iproute2", "keepalived": "keepalived"}
 

@@ -13,10 +13,10 @@ import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _data_directories
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
+from ...module_utils import _component_table, _version
+from ...module_utils._components import _data_directories
+from ...module_utils._etcd._snapshot_plan import UPLOAD_KIND
+from ...module_utils._names import (
     check_host_address,
     is_domain,
     parse_endpoint,
@@ -24,39 +24,19 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
     parse_ipv6_address,
     to_node_name,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    Api,
-    Expectations,
-    Host,
-    Network,
-    Remote,
-    Requirements,
-    Topology,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _metrics_urls
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _addon_table, _cluster_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import (
-    _expulsion,
-    _group_checks,
-    _host_checks,
-    _label_checks,
-    _partial_answers,
-    _pool_checks,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import (
-    _isolation,
-    _network,
-    _network_checks,
-    _ports,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _sandbox
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults, _size_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _repeated_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _further_images
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _version_checks, _versions
+from ...module_utils._problem import Problem
+from .._common._facts._cluster_topology import Api, Expectations, Host, Network, Remote, Requirements, Topology
+from .._common._formats import _metrics_urls
+from .._common._plain import to_plain
+from . import _addon_table, _cluster_checks
+from ._hosts import _expulsion, _group_checks, _host_checks, _label_checks, _partial_answers, _pool_checks
+from ._model import Inventory
+from ._network import _isolation, _network, _network_checks, _ports
+from ._programs import _sandbox
+from ._sizes import _initial_defaults, _size_table
+from ._upstream import _repeated_flags
+from ._values import _further_images
+from ._versions import _version_checks, _versions
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"

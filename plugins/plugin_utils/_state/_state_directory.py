@@ -11,10 +11,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _value_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _revision
+from ...module_utils._problem import Problem, show_hosts
+from .._common import _ansible
+from .._settings._variables import _expressions, _value_checks
+from ._records import _revision
 
 # What runs leave in the directory of a cluster.
 STATE_FILES = ("pki", "admin.kubeconfig", *_revision.SUBJECTS, ".quorate-run")

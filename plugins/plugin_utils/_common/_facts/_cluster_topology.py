@@ -14,9 +14,9 @@ import ipaddress
 from collections.abc import Iterable, Mapping
 from typing import Any, TypedDict, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ADDONS, STORAGE
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+from ....module_utils._component_table import ADDONS, STORAGE
+from ....module_utils._names import parse_ipv4_network
+from .._plain import to_plain
 
 FACT = "cluster_topology"
 

@@ -11,13 +11,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Sections
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import (
-    _cluster_topology,
-    _observation_shape,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ....module_utils._host_observation import Observation, Sections
+from .. import _ansible
+from . import _cluster_topology, _observation_shape
+from ._cluster_topology import Topology
 
 FACT = "host_observation"
 

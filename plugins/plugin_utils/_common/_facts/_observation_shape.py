@@ -14,8 +14,8 @@ import typing
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import OptionalSections, Report
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ....module_utils._host_observation import OptionalSections, Report
+from ....module_utils._problem import to_one_line
 
 MAX_OBSERVATION_BYTES = 4 * 2**20
 """The size limit of an observation.

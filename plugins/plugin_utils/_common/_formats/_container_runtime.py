@@ -15,10 +15,10 @@ import urllib.parse
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _containerd_imports
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _toml
+from ....module_utils import _settings, _version
+from ....module_utils._components import _containerd_imports
+from ....module_utils._problem import show
+from . import _toml
 
 CONTAINERD = "containerd"
 CRIO = "crio"

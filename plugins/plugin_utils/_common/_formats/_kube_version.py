@@ -11,7 +11,7 @@ from __future__ import annotations
 import itertools
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
+from ....module_utils._version import Version
 
 _CONDITION = re.compile(
     r"(?P<operator>[<>!]=|=[<>]|~>|[<>=~^]|) ?v?(?P<numbers>(\d{1,9}|[xX*])(\.(\d{1,9}|[xX*])){0,2})"

@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ....module_utils import _component_table
 
 ADDRESS = "ADDRESS"
 """Stands for the address of the host, as in the table of components."""

@@ -10,13 +10,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import urlsplit
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    Api,
-    Host,
-    Topology,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _metrics_urls
+from ....module_utils import _component_table
+from .._facts._cluster_topology import Api, Host, Topology
+from . import _metrics_urls
 
 METRICS_KIND = "node_metrics"
 """Kind of the hosts that give access to the metrics on their loopback address."""

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from .. import _ansible
 
 
 class VaultError(Exception):

@@ -14,8 +14,8 @@ import ipaddress
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Optional, Union
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _key_encryption, _vault
+from ....module_utils._pki import _model
+from . import _key_encryption, _vault
 
 try:
     import nacl  # noqa: F401 - only a restore uses it, which is too late to miss it

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+from ....module_utils._problem import to_one_line
+from . import _run_folder
 
 READY = "applications/ready"
 """Those that were ready before the first pod was stopped."""

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+from . import _run_folder
 
 MODULE = "module"
 COMMAND = "command"

@@ -12,9 +12,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files._journal import CLUSTER, Key
+from ....module_utils._pools import _model as _pools
+from .._facts._cluster_topology import Topology
+from ._journal import CLUSTER, Key
 
 PODS = ("node", "pods")
 """Kind and name of draining a node, ending its pods, and uncordoning it."""

@@ -19,8 +19,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+from .._plain import to_plain
+from . import _run_folder
 
 # The phases of a run. In the first and the last one, tasks only compare.
 PREVIEW = "preview"

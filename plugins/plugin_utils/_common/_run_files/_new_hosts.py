@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _run_folder
+from . import _journal, _run_folder
 
 
 def record_observation(host: str, *, is_empty: bool) -> None:

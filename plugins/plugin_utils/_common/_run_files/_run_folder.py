@@ -16,7 +16,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from .. import _ansible
 
 NEXT_STEPS = "next_steps"
 """The entries of this file end the summary of the run."""

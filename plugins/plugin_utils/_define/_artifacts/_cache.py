@@ -23,11 +23,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _compression, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
+from ....module_utils._artifacts import _compression, _plan
+from ....module_utils._host import _files
+from ..._common import _local
+from ..._settings import _record
+from ..._state._records import _pins
 
 BLOCK_SIZE = 1 << 20
 

@@ -12,12 +12,12 @@ import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _registry, _signatures
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records._pins import Pins
+from ....module_utils import _version
+from ....module_utils._artifacts import _download, _plan
+from ....module_utils._artifacts._plan import Artifact, ArtifactError
+from ..._state._records import _pins
+from ..._state._records._pins import Pins
+from . import _registry, _signatures
 
 # The choices of pin_signatures.
 AVAILABLE = "available"

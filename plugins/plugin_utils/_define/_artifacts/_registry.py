@@ -12,8 +12,8 @@ import urllib.parse
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import BLOCK_SIZE, is_image
-from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Image
+from ....module_utils._artifacts._download import BLOCK_SIZE, is_image
+from ....module_utils._version import Image
 
 _SERVERS = {"docker.io": "registry-1.docker.io"}
 _DOCKER_OFFICIAL_PREFIX = "docker.io/library/"

@@ -14,8 +14,8 @@ import json
 from collections.abc import Callable, Iterator
 from typing import Any, TypeVar, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache
+from ....module_utils._artifacts._plan import ArtifactError
+from . import _cache
 
 Result = TypeVar("Result")
 

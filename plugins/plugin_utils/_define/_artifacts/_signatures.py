@@ -20,9 +20,9 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import redact_url
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ....module_utils._artifacts._download import redact_url
+from ....module_utils._artifacts._plan import Artifact, ArtifactError
+from ..._common._formats import _x509
 
 COSIGN = "cosign"
 GPGV = "gpgv"

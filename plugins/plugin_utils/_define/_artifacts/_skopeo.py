@@ -19,16 +19,9 @@ import tarfile
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
-    Artifact,
-    ArtifactError,
-    PinnedArtifact,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._cache import (
-    ArtifactCache,
-    ChecksumFile,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
+from ....module_utils._artifacts._plan import Artifact, ArtifactError, PinnedArtifact
+from ..._state._records import _pins
+from ._cache import ArtifactCache, ChecksumFile
 
 OLDEST_FOR_REGISTRY = (1, 9)
 """Older versions fail at the attestations that many images have beside their architectures."""

@@ -12,29 +12,17 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import is_image, redact_url
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
-    Artifact,
-    ArtifactError,
-    PinnedArtifact,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._bundle_contents import ARTIFACTS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _completeness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._cache import (
-    ArtifactCache,
-    ChecksumFile,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._run_memory import RequestCache
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._unpacked_bundle import (
-    UnpackedBundle,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._web import (
-    DownloadTarget,
-    WebClient,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records._pins import DownloadOrigin, Pin, Pins
+from ....module_utils._artifacts import _plan
+from ....module_utils._artifacts._download import is_image, redact_url
+from ....module_utils._artifacts._plan import Artifact, ArtifactError, PinnedArtifact
+from ..._common._formats._bundle_contents import ARTIFACTS
+from ..._state._records import _pins
+from ..._state._records._pins import DownloadOrigin, Pin, Pins
+from . import _completeness
+from ._cache import ArtifactCache, ChecksumFile
+from ._run_memory import RequestCache
+from ._unpacked_bundle import UnpackedBundle
+from ._web import DownloadTarget, WebClient
 
 MAX_PARALLEL_DOWNLOADS = 4
 

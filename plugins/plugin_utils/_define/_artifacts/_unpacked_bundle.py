@@ -8,9 +8,9 @@ from __future__ import annotations
 import functools
 import os
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
+from ....module_utils._artifacts._plan import ArtifactError
+from ..._common import _local
+from ..._common._formats import _bundle_contents
 
 
 class UnpackedBundle:

@@ -16,12 +16,12 @@ import tempfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import is_image, redact_url
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _pin_plan, _signatures, _web
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._web import DownloadTarget
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records._pins import Pin
+from ....module_utils._artifacts._download import is_image, redact_url
+from ....module_utils._artifacts._plan import Artifact, ArtifactError
+from ..._state._records import _pins
+from ..._state._records._pins import Pin
+from . import _pin_plan, _signatures, _web
+from ._web import DownloadTarget
 
 MISMATCH_REMEDY = "Run again. If the problem persists, do not use this file."
 

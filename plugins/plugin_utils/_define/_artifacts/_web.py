@@ -21,17 +21,13 @@ from dataclasses import dataclass
 
 from ansible.module_utils.urls import open_url
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _download, _image
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._download import ResponseBody, redact_url
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import (
-    _cache,
-    _completeness,
-    _registry,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._cache import BLOCK_SIZE
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records._pins import DownloadOrigin, Pin
+from ....module_utils._artifacts import _download, _image
+from ....module_utils._artifacts._download import ResponseBody, redact_url
+from ....module_utils._artifacts._plan import ArtifactError
+from ..._state._records import _pins
+from ..._state._records._pins import DownloadOrigin, Pin
+from . import _cache, _completeness, _registry
+from ._cache import BLOCK_SIZE
 
 
 class _DamagedDownloadError(ArtifactError):

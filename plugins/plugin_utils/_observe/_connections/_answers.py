@@ -8,9 +8,9 @@ from __future__ import annotations
 import dataclasses
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import HostState, PodAttempt
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._paths import Path
+from ....module_utils._connections._model import HostState, PodAttempt
+from ..._common._run_files import _journal, _run_folder
+from ._paths import Path
 
 PORTS = "ports"
 NETWORK = "network"

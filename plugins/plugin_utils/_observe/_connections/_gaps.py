@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._answers import Answers
+from ....module_utils._problem import show_hosts, to_one_line
+from ..._common._facts._cluster_topology import Topology
+from ._answers import Answers
 
 
 def suggest_tests(

@@ -10,10 +10,10 @@ import dataclasses
 import ipaddress
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import UNCHECKED_FILE, HostState
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _ports
+from ....module_utils._connections._model import UNCHECKED_FILE, HostState
+from ....module_utils._host_observation import Observation
+from ..._common._facts._cluster_topology import Topology
+from ..._settings._network import _ports
 
 SAMPLED_WORKERS = 4
 

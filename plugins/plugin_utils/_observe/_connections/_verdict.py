@@ -9,11 +9,11 @@ import collections
 import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import DIRECT, NO_ROUTE, PodAttempt
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host._tcp import LOSES_LARGE, OPEN, REFUSED, SILENT
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import get_ip_version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._answers import Answers, Failure
+from ....module_utils._connections._model import DIRECT, NO_ROUTE, PodAttempt
+from ....module_utils._host._tcp import LOSES_LARGE, OPEN, REFUSED, SILENT
+from ....module_utils._node_network._model import get_ip_version
+from ....module_utils._problem import show_hosts, to_one_line
+from ._answers import Answers, Failure
 
 MAX_SHOWN_GROUPS = 4
 MAX_SHOWN_HOSTS = 8

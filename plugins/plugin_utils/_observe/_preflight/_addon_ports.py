@@ -7,15 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN, Addon
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _ports
+from ....module_utils._addons import _model
+from ..._settings._addon_table import BUILT_IN, Addon
+from ..._settings._network import _ports
+from ._model import ERROR, WARNING, PreflightFacts, PreflightFinding
 
 _INGRESS = BUILT_IN["ingress"]
 

@@ -7,15 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import EXCLUDE_FROM_LOAD_BALANCERS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._observation_options import is_adopted
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    WARNING,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
+from ....module_utils._addons._model import EXCLUDE_FROM_LOAD_BALANCERS
+from ....module_utils._host_observation import Observation
+from ..._settings._versions import _versions
+from .._observation_options import is_adopted
+from ._model import WARNING, PreflightFacts, PreflightFinding
 
 SURVEYED_PACKAGES = ("containerd", "coredns", "etcd")
 """In format 4, adopt_survey wrote their versions into cluster_versions."""

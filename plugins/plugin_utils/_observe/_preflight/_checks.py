@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import (
+from ....module_utils._problem import show_hosts
+from . import (
     _addon_ports,
     _adopted,
     _fitness,
@@ -25,13 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._prefl
     _trial_findings,
     _upgrade,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    Check,
-    PreflightFacts,
-    PreflightFinding,
-    Severity,
-    combine_host_checks,
-)
+from ._model import Check, PreflightFacts, PreflightFinding, Severity, combine_host_checks
 
 MAX_LINES = 30
 

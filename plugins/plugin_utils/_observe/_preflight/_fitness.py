@@ -8,18 +8,11 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _firewall, _selinux
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Kernel, Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    Host,
-    Requirements,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    PreflightFacts,
-    PreflightFinding,
-)
+from ....module_utils import _component_table, _firewall, _selinux
+from ....module_utils._artifacts import _plan as _artifacts_plan
+from ....module_utils._host_observation import Kernel, Observation
+from ..._common._facts._cluster_topology import Host, Requirements
+from ._model import ERROR, PreflightFacts, PreflightFinding
 
 MIN_PYTHON = (3, 9)
 

@@ -10,22 +10,14 @@ import os
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _data_directories
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
-    show_name,
-    strip_unprintable,
-    to_one_line,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _identity
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import SETTINGS_FILE
+from ....module_utils._components import _data_directories
+from ....module_utils._host_observation import Observation
+from ....module_utils._problem import show_name, strip_unprintable, to_one_line
+from ..._common._facts._cluster_topology import Host
+from ..._settings._hosts import _identity
+from ..._settings._network import _network
+from ..._settings._network._network import SETTINGS_FILE
+from ._model import ERROR, PreflightFacts, PreflightFinding
 
 
 def check_identity(facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:

@@ -7,13 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _upgrade
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _maintenance
+from ..._settings._hosts import _maintenance
+from . import _upgrade
+from ._model import ERROR, PreflightFacts, PreflightFinding
 
 
 def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:

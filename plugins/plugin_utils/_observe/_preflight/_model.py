@@ -10,9 +10,9 @@ import enum
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host, Topology
+from ....module_utils._host_observation import Observation
+from ....module_utils._problem import strip_unprintable
+from ..._common._facts._cluster_topology import Host, Topology
 
 
 class Severity(enum.Enum):

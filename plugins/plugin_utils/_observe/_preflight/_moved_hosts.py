@@ -7,13 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _move_plan, _recovery_plan
+from ....module_utils._problem import show_hosts
+from ..._state._etcd_data import _move_plan, _recovery_plan
+from ._model import ERROR, PreflightFacts, PreflightFinding
 
 
 def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:

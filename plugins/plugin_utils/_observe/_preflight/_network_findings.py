@@ -8,23 +8,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import (
-    OWN_NETWORK,
-    OWN_PROXY,
-    POD_ISOLATION,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Network, Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host, Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts._addresses import VIRTUAL_INTERFACE
+from ....module_utils._component_table import OWN_NETWORK, OWN_PROXY, POD_ISOLATION
+from ....module_utils._host import _abilities
+from ....module_utils._host_observation import Network, Observation
+from ....module_utils._problem import show_hosts, show_name, to_one_line
+from ..._common._facts import _cluster_topology
+from ..._common._facts._cluster_topology import Host, Topology
+from ..._settings._hosts._addresses import VIRTUAL_INTERFACE
+from ._model import ERROR, WARNING, PreflightFacts, PreflightFinding
 
 
 def _get_network(observation: Observation) -> Network:

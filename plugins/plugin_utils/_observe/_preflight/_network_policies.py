@@ -8,19 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import POLICY_ENGINE
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Network, Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    NOTE,
-    WARNING,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import POLICY_KIND
+from ....module_utils._component_table import POLICY_ENGINE
+from ....module_utils._host import _abilities
+from ....module_utils._host_observation import Network, Observation
+from ....module_utils._problem import show_hosts, to_one_line
+from ..._common._facts._cluster_topology import Topology
+from ..._settings._network._network import POLICY_KIND
+from ._model import ERROR, NOTE, WARNING, PreflightFacts, PreflightFinding
 
 MAX_SHOWN_POLICIES = 20
 MANUAL = "See docs/network.md#enforce-networkpolicies."

@@ -7,11 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    NOTE,
-    PreflightFacts,
-    PreflightFinding,
-)
+from ._model import NOTE, PreflightFacts, PreflightFinding
 
 FROM_INVENTORY = "the inventory"
 FROM_DEFAULTS = "the defaults of the collection"

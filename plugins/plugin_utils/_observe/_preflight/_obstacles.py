@@ -13,13 +13,11 @@ import itertools
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _kube_version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs._schema_checks import (
-    DroppedSetting,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _apis
+from ....module_utils._problem import show, show_hosts, to_one_line
+from ....module_utils._version import Version
+from ..._common._formats import _kube_version
+from ..._settings._programs._schema_checks import DroppedSetting
+from ..._settings._upstream import _apis
 
 MAX_SHOWN = 30
 """For each check and severity, unless the user asks for all."""

@@ -11,15 +11,10 @@ from __future__ import annotations
 import collections
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Overlap
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host, Network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
-    PreflightFacts,
-    PreflightFinding,
-)
+from ....module_utils._host_observation import Observation, Overlap
+from ....module_utils._problem import show_name, to_one_line
+from ..._common._facts._cluster_topology import Host, Network
+from ._model import ERROR, WARNING, PreflightFacts, PreflightFinding
 
 MANUAL = "docs/network.md#choose-the-address-ranges"
 

@@ -9,14 +9,9 @@ import contextlib
 import ipaddress
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host, Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
-    PreflightFacts,
-    PreflightFinding,
-)
+from ....module_utils._host_observation import Observation
+from ..._common._facts._cluster_topology import Host, Topology
+from ._model import ERROR, WARNING, PreflightFacts, PreflightFinding
 
 MAX_SHOWN = 5
 

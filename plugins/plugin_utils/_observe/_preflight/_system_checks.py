@@ -14,31 +14,16 @@ import ipaddress
 import re
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import (
-    _component_table,
-    _fapolicyd,
-    _firewall,
-    _kernel_modules,
-    _selinux,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import (
-    DirectoryAccess,
-    Observation,
-    System,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _addresses, _identity
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network, _ports
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network_plugin import NetworkPlugin
+from ....module_utils import _component_table, _fapolicyd, _firewall, _kernel_modules, _selinux
+from ....module_utils._components._model import CRASH_LOOP
+from ....module_utils._host_observation import DirectoryAccess, Observation, System
+from ....module_utils._problem import to_one_line
+from ..._common._facts._cluster_topology import Host
+from ..._settings._hosts import _addresses, _identity
+from ..._settings._network import _network, _ports
+from ..._settings._network._network_plugin import NetworkPlugin
+from . import _fitness
+from ._model import ERROR, WARNING, PreflightFacts, PreflightFinding
 
 SUPPORTED_GLIBC = (2, 35)
 MIN_GLIBC = (2, 34)

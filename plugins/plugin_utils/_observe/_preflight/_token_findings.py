@@ -7,12 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    WARNING,
-    PreflightFacts,
-    PreflightFinding,
-)
+from ....module_utils._problem import show
+from ._model import WARNING, PreflightFacts, PreflightFinding
 
 MANUAL = "See docs/access.md#change-the-issuer-of-tokens."
 

@@ -7,18 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    NOTE,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial, _versions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import (
-    KUBERNETES,
-    parse_minor,
-)
+from ....module_utils._problem import show_hosts, to_one_line
+from ..._settings._versions import _trial, _versions
+from ..._settings._versions._versions import KUBERNETES, parse_minor
+from ._model import ERROR, NOTE, PreflightFacts, PreflightFinding
 
 
 def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:

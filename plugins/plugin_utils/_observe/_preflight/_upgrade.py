@@ -12,24 +12,15 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Component, Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    API_COMPONENTS,
-    Topology,
-    get_trial_version,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    NOTE,
-    PreflightFacts,
-    PreflightFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial
+from ....module_utils import _component_table, _version
+from ....module_utils._host_observation import Component, Observation
+from ....module_utils._kubernetes import _cluster_state
+from ....module_utils._names import index_by_node_name
+from ....module_utils._problem import show_hosts
+from ....module_utils._version import Version
+from ..._common._facts._cluster_topology import API_COMPONENTS, Topology, get_trial_version
+from ..._settings._versions import _trial
+from ._model import ERROR, NOTE, PreflightFacts, PreflightFinding
 
 PACKAGES = _component_table.get_component_packages()
 """The package of each component whose version is compared."""

@@ -12,20 +12,17 @@ import functools
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Addons
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_security
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
-    ObjectIdentity,
-    identify,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _plan, _wanted
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import Addon
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import Manifest
+from ....module_utils._addons import _model
+from ....module_utils._host_observation import Addons
+from ....module_utils._kubernetes import _pod_security
+from ....module_utils._kubernetes._manifests_plan import ObjectIdentity, identify
+from ....module_utils._problem import show_name
+from ..._action import _base
+from ..._common._facts import _cluster_topology, _observation
+from ..._common._run_files import _journal
+from ..._settings._addon_table import Addon
+from ..._settings._manifests._model import Manifest
+from . import _plan, _wanted
 
 JOURNAL_KIND = "add-on"
 """The kind of the journal entries for changed records."""

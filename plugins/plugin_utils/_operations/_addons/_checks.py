@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN, EXTRA
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ....module_utils._problem import Problem, show_name
+from ..._settings._addon_table import BUILT_IN, EXTRA
+from ..._settings._model import Inventory
 
 
 def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Problem], list[str]]:
@@ -27,7 +27,7 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
         return problems, []
 
     # Most inventories have no add-ons of their own, and should not pay for loading this code.
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _extra_checks
+    from . import _extra_checks
 
     built_in = [addon.name for addon in BUILT_IN.values() if inventory.get_option(master, addon.switch)]
     problems += _extra_checks.check_addons(extra, built_in=built_in, directory=directory)

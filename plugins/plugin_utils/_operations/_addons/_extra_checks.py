@@ -12,15 +12,15 @@ import graphlib
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _rows
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _row as _charts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _addon_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN, EXTRA, Addon
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._value_reader import VariableError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ....module_utils import _names
+from ....module_utils._problem import Problem, show_name
+from ..._settings import _addon_table
+from ..._settings._addon_table import BUILT_IN, EXTRA, Addon
+from ..._settings._manifests import _reader
+from ..._settings._values._value_reader import VariableError
+from ..._settings._variables import _expressions
+from .._charts import _row as _charts
+from . import _rows
 
 
 def check_manifests(extra: Mapping[str, Any], *, directory: str, loader: Any) -> tuple[list[Problem], list[str]]:

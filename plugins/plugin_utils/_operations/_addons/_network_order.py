@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import Addon
+from ..._settings._addon_table import Addon
 
 DNS = "coredns"
 

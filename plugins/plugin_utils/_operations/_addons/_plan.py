@@ -13,12 +13,12 @@ import dataclasses
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import KEPT_KINDS, AddonRecord
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _rows
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN, Addon
+from ....module_utils._addons._model import KEPT_KINDS, AddonRecord
+from ....module_utils._kubernetes._manifests_plan import ObjectIdentity
+from ....module_utils._problem import show_name, to_one_line
+from ..._common._facts._cluster_topology import Network
+from ..._settings._addon_table import BUILT_IN, Addon
+from . import _rows
 
 MAX_SHOWN_PARTS = 5
 

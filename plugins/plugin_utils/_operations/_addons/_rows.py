@@ -12,12 +12,12 @@ import dataclasses
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons._model import HealthCondition
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _addon_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN, EXTRA, Addon
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import InputNames
+from ....module_utils._addons._model import HealthCondition
+from ....module_utils._kubernetes._manifests_plan import ObjectIdentity
+from ..._settings import _addon_table
+from ..._settings._addon_table import BUILT_IN, EXTRA, Addon
+from ..._settings._manifests import _reader
+from ..._settings._manifests._model import InputNames
 
 MANIFEST_KEYS = ("objects", "text", "files")
 
@@ -28,7 +28,7 @@ def parse_extra_addons(extra: Mapping[str, Any]) -> list[Addon]:
 
 
 def _parse_addon(name: str, settings: Mapping[str, Any]) -> Addon:
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _row as _charts
+    from .._charts import _row as _charts
 
     return Addon(
         name,
@@ -65,7 +65,7 @@ def list_releases(addon: Addon) -> tuple[str, ...]:
     if not addon.chart:
         return ()
 
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _row as _charts
+    from .._charts import _row as _charts
 
     return (_charts.Chart.from_settings(addon.name, addon.chart).title,)
 

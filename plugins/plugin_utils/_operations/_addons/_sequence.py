@@ -9,11 +9,11 @@ import contextlib
 import dataclasses
 from collections.abc import Collection, Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _apply, _plan, _wanted
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import Addon
+from ....module_utils._kubernetes._manifests_plan import ObjectIdentity
+from ....module_utils._problem import show_name
+from ..._action import _base
+from ..._settings._addon_table import Addon
+from . import _apply, _plan, _wanted
 
 
 @dataclasses.dataclass(frozen=True)

@@ -12,23 +12,16 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _pod_security
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import (
-    ObjectIdentity,
-    identify,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _rows
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN, EXTRA, Addon
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _inventory_check, _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import (
-    InputNames,
-    Manifest,
-    ManifestSource,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._value_reader import VariableError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _templates
+from ....module_utils._kubernetes import _pod_security
+from ....module_utils._kubernetes._manifests_plan import ObjectIdentity, identify
+from ..._action import _base
+from ..._settings._addon_table import BUILT_IN, EXTRA, Addon
+from ..._settings._manifests import _inventory_check, _reader
+from ..._settings._manifests._model import InputNames, Manifest, ManifestSource
+from ..._settings._values import _text_values
+from ..._settings._values._value_reader import VariableError
+from ..._settings._variables import _expressions, _templates
+from . import _rows
 
 CRD_KIND = "CustomResourceDefinition"
 SHARED_KINDS = (CRD_KIND, "Namespace")
@@ -206,8 +199,8 @@ class AddonVariables:
             return objects
 
         # This loads the code for downloads, which most add-ons do not need.
-        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _crd_files
-        from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _metallb
+        from ..._define import _crd_files
+        from . import _metallb
 
         sources = []
         for package in addon.definitions:

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import itertools
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Api, Host
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _ports
+from ....module_utils._adoption import _model
+from ....module_utils._host_observation import Observation
+from ..._common._facts._cluster_topology import Api, Host
+from ..._settings._network import _ports
 
 _STATIC_PODS = tuple(itertools.chain.from_iterable(_model.STATIC_PODS.values()))
 REPLACED_COMPONENTS = frozenset({*_model.SERVICES, *_STATIC_PODS, "flanneld", "kube-proxy"})

@@ -10,12 +10,12 @@ import time
 from collections.abc import Iterator, Mapping
 from typing import Any, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_uses, _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._file_uses import FileReport, FileUse
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation_shape
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _rotation
+from ....module_utils._adoption import _file_uses, _survey_model
+from ....module_utils._adoption._file_uses import FileReport, FileUse
+from ....module_utils._problem import to_one_line
+from ..._common._facts import _observation_shape
+from ..._common._formats import _x509
+from ..._state._pki import _authority, _rotation
 
 MANUAL = "docs/adopt.md#replace-the-credentials-of-kubeadm"
 WARNING_DAYS = 30

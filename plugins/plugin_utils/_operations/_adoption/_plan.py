@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import (
+from ....module_utils._adoption._model import (
     ADOPTED,
     COLLECTION,
     FINISHING,
@@ -20,8 +20,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._mode
     AdoptionObservation,
     AdoptionRecord,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records._document import Document
+from ....module_utils._problem import show_hosts, to_one_line
+from ..._state._records._document import Document
 
 
 class AdoptionError(Exception):

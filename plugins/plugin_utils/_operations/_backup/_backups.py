@@ -11,22 +11,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _keys,
-    _snapshot,
-    _snapshot_files,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _snapshot_keys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import (
-    _client,
-    _snapshots,
-    _state,
-    _uploads,
-)
+from ....module_utils._etcd import _snapshot_plan
+from ..._common import _local
+from ..._common._facts import _cluster_topology
+from ..._common._run_files import _run_folder
+from ..._state._pki import _authority, _snapshot_keys
+from ..._state._remote import _client, _snapshots, _state, _uploads
+from . import _keys, _snapshot, _snapshot_files
 
 LATEST = "latest"
 NOT_ENCRYPTED = (

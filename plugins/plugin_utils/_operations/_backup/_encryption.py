@@ -12,7 +12,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _secretbox
+from . import _secretbox
 
 SECRETBOX = "secretbox"
 """The provider that the role masters configures."""

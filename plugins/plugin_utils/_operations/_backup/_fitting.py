@@ -17,24 +17,15 @@ from typing import Any
 
 from ansible.utils.display import Display
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Pool, Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _backups,
-    _encryption,
-    _keys,
-    _objects,
-    _progress,
-    _restore_plan,
-    _restore_report,
-    _snapshot,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _value_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._trial import OUTDATED_RECORD
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets
+from ....module_utils import _go_flags
+from ....module_utils._kubernetes import _tokens
+from ....module_utils._pki import _model
+from ..._common._facts._cluster_topology import Pool, Topology
+from ..._common._formats import _x509
+from ..._settings._variables import _value_checks
+from ..._settings._versions._trial import OUTDATED_RECORD
+from ..._state._pki import _authority, _pool_secrets
+from . import _backups, _encryption, _keys, _objects, _progress, _restore_plan, _restore_report, _snapshot
 
 SIGNING_KEY_FLAGS = ("service-account-key-file", "service-account-signing-endpoint")
 OWN_ENCRYPTION = (

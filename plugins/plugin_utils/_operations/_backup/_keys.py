@@ -12,12 +12,12 @@ import os
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive, _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _state
+from ....module_utils._problem import show_name
+from ..._common import _local
+from ..._common._formats import _vault
+from ..._state._pki import _archive, _authority
+from ..._state._remote import _client, _state
+from . import _encryption, _snapshot
 
 _KEY_FILES = (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS)
 _ARCHIVE_GLOB = "*.pki.vault"

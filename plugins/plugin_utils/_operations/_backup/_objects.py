@@ -13,7 +13,7 @@ import base64
 import ipaddress
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem, _protobuf, _version
+from ....module_utils import _pem, _protobuf, _version
 
 Network = ipaddress.IPv4Network | ipaddress.IPv6Network
 

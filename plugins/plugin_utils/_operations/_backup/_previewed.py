@@ -13,7 +13,7 @@ import json
 from collections.abc import Collection
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
+from ..._common import _git, _local
 
 FILE = ".quorate-preview.json"
 VALID_SECONDS = 24 * 3600

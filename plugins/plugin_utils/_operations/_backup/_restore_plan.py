@@ -17,14 +17,10 @@ import json
 import re
 from collections.abc import Collection, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools
-from ansible_collections.quorate.kubernetes.plugins.module_utils._version import Version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _encryption,
-    _objects,
-    _snapshot,
-)
+from ....module_utils._kubernetes import _tokens
+from ....module_utils._pools import _model as _pools
+from ....module_utils._version import Version
+from . import _encryption, _objects, _snapshot
 
 _SECRETS = f"/registry/secrets/{_pools.NAMESPACE}/"
 _BOOTSTRAP_TOKEN = f"{_SECRETS}bootstrap-token-"

@@ -9,14 +9,9 @@ import collections
 import ipaddress
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _encryption,
-    _keys,
-    _restore_plan,
-    _snapshot,
-)
+from ....module_utils import _version
+from ....module_utils._problem import show_hosts, show_name
+from . import _encryption, _keys, _restore_plan, _snapshot
 
 MAX_SHOWN = 5
 SUBNET_FLAGS = ("allocate-node-cidrs", "cidr-allocator-type")

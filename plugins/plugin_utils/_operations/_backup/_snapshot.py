@@ -23,9 +23,9 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _bolt, _encryption
+from ....module_utils import _protobuf
+from ..._common import _local
+from . import _bolt, _encryption
 
 RECORDS_BUCKET = b"key"
 """The bucket with the records."""

@@ -14,9 +14,9 @@ from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _inventory_sources, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot_origin
+from ....module_utils._etcd import _snapshot_plan
+from ..._common import _git, _inventory_sources, _local
+from . import _snapshot_origin
 
 BLOCK_BYTES = 1 << 20
 

@@ -10,8 +10,8 @@ import dataclasses
 from collections.abc import Iterable
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf, _timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _objects, _snapshot
+from ....module_utils import _protobuf, _timestamp
+from . import _objects, _snapshot
 
 _ALARM_MEMBER_FIELD = 1
 _ALARM_KIND_FIELD = 2

@@ -9,11 +9,11 @@ import dataclasses
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot, _snapshot_origin
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _recovery_plan
+from ....module_utils._etcd import _model
+from ....module_utils._timestamp import format_timestamp
+from ..._common._run_files import _run_folder
+from ..._state._etcd_data import _recovery_plan
+from . import _snapshot, _snapshot_origin
 
 
 def get_snapshot_path(host: str) -> Path:

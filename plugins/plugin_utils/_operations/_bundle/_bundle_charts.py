@@ -12,17 +12,14 @@ import contextlib
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._bundle_contents import (
-    ARTIFACTS,
-    BundleError,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle._archive import BundleFile
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _helm, _source
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import Chart, ChartError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _addon_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ....module_utils._problem import show_hosts
+from ..._common._facts import _cluster_topology
+from ..._common._formats._bundle_contents import ARTIFACTS, BundleError
+from ..._settings import _addon_table
+from ..._settings._variables import _expressions
+from .._charts import _helm, _source
+from .._charts._row import Chart, ChartError
+from ._archive import BundleFile
 
 
 class Charts:

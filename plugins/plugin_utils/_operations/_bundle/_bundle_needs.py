@@ -10,27 +10,20 @@ import itertools
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import (
-    USER_DEFINED,
-    Artifact,
-    ArtifactError,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _artifact_settings, _binaries
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _system_packages
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _further_images
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _pool_settings,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
+from ....module_utils import _settings, _version
+from ....module_utils._artifacts._plan import USER_DEFINED, Artifact, ArtifactError
+from ..._common import _ansible
+from ..._common._facts import _cluster_topology
+from ..._common._facts._cluster_topology import Topology
+from ..._common._formats import _bundle_contents
+from ..._define import _artifact_settings, _binaries
+from ..._define._artifacts import _cache
+from ..._settings import _system_packages
+from ..._settings._network import _network
+from ..._settings._values import _further_images
+from ..._settings._variables import _expressions, _pool_settings
+from ..._settings._versions import _versions
+from ..._state._records import _pins
 
 _ANY_BUNDLE = "bundle"
 

@@ -21,15 +21,10 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._bundle_contents import (
-    COLLECTION,
-    PROGRAMS,
-    WHEELS,
-    BundleError,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _archive
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle._archive import BundleFile
+from ..._common._formats import _bundle_contents
+from ..._common._formats._bundle_contents import COLLECTION, PROGRAMS, WHEELS, BundleError
+from . import _archive
+from ._archive import BundleFile
 
 ROOT = Path(__file__).resolve().parents[4]
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ARCHITECTURES
+from ....module_utils._artifacts._plan import ARCHITECTURES
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "architectures": {"type": "list", "elements": "str", "choices": list(ARCHITECTURES), "default": ["amd64"]},

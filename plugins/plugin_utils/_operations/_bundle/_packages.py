@@ -17,8 +17,8 @@ import tarfile
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._packages import _model
+from ....module_utils._artifacts._plan import ArtifactError
+from ....module_utils._packages import _model
 
 DIRECTORY = "packages"
 DISTRIBUTION_PATTERN = re.compile(r"[a-z0-9][a-z0-9._-]{0,63}")

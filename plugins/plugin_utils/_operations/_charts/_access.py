@@ -9,15 +9,15 @@ import ssl
 import urllib.parse
 from collections.abc import Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _api
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._helm import Helm
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import ChartError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _kubeconfig
+from ....module_utils._kubernetes import _client
+from ....module_utils._problem import to_one_line
+from ..._action import _api
+from ..._common import _local
+from ..._common._facts._cluster_topology import Topology
+from ..._common._run_files import _run_folder
+from ..._state._pki import _authority, _kubeconfig
+from ._helm import Helm
+from ._row import ChartError
 
 CA_NAME = "kubernetes"
 PROBE_SECONDS = 5.0

@@ -12,26 +12,14 @@ import contextlib
 import dataclasses
 from collections.abc import Callable, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import (
-    _crd_rollback,
-    _crds,
-    _helm,
-    _history,
-    _objects,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._cluster import ReleaseClient
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._history import (
-    ReleaseHistory,
-    Revision,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._mask import SecretMask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._render import (
-    RenderedRelease,
-    WantedRelease,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import Chart, ChartError
+from ....module_utils._kubernetes._client import KubernetesError
+from ....module_utils._kubernetes._model import KubernetesObject
+from . import _crd_rollback, _crds, _helm, _history, _objects
+from ._cluster import ReleaseClient
+from ._history import ReleaseHistory, Revision
+from ._mask import SecretMask
+from ._render import RenderedRelease, WantedRelease
+from ._row import Chart, ChartError
 
 MAX_SHOWN_CAUSES = 5
 MAX_HOOK_SECONDS = 3600

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+from ....module_utils._kubernetes import (
     _client,
     _crd_changes,
     _dry_run,
@@ -20,13 +20,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _readiness,
     _refused_pods,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._history import (
-    ReleaseHistory,
-    Revision,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import Chart
+from ....module_utils._kubernetes._model import KubernetesObject
+from . import _objects
+from ._history import ReleaseHistory, Revision
+from ._row import Chart
 
 MANAGER = "quorate-charts"
 HELM_MANAGER = "helm"

@@ -19,8 +19,8 @@ from pathlib import Path
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import ChartError
+from ..._common._run_files import _journal
+from ._row import ChartError
 
 MAX_CHART_BYTES = 100 * 2**20
 """Bytes of an unpacked chart. Helm has the same limit."""

@@ -11,11 +11,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes, _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._cluster import ReleaseClient
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import ChartError
+from ....module_utils._kubernetes import _crd_changes, _manifests_plan
+from ....module_utils._kubernetes._model import KubernetesObject
+from . import _objects
+from ._cluster import ReleaseClient
+from ._row import ChartError
 
 
 def plan_templates(

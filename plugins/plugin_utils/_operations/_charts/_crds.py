@@ -12,14 +12,11 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _crd_changes
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._cluster import (
-    HELM_MANAGER,
-    ReleaseClient,
-)
+from ....module_utils._kubernetes import _crd_changes
+from ....module_utils._kubernetes._model import KubernetesObject
+from ....module_utils._problem import strip_unprintable, to_one_line
+from . import _objects
+from ._cluster import HELM_MANAGER, ReleaseClient
 
 
 @dataclasses.dataclass

@@ -19,11 +19,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import (
-    ChartError,
-    resolve_path,
-)
+from ..._common._run_files import _run_folder
+from ._row import ChartError, resolve_path
 
 MIN_VERSION = (4, 2)
 COMMAND_SECONDS = 600.0

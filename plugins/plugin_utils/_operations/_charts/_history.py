@@ -16,10 +16,10 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _helm_record
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _objects, _values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import ChartError
+from ....module_utils._kubernetes import _helm_record
+from ....module_utils._kubernetes._model import KubernetesObject
+from . import _objects, _values
+from ._row import ChartError
 
 DEPLOYED = "deployed"
 FAILED = "failed"

@@ -13,8 +13,8 @@ import re
 import urllib.parse
 from collections.abc import Collection, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._object_text import MIN_HIDDEN_LENGTH
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
+from ....module_utils._kubernetes._object_text import MIN_HIDDEN_LENGTH
+from ....module_utils._problem import strip_unprintable
 
 HIDDEN = "(hidden)"
 MAX_MESSAGE_LENGTH = 1500

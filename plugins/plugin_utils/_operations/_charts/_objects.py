@@ -10,17 +10,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
-    _client,
-    _manifests_plan,
-    _object_text,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._mask import SecretMask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import Chart, ChartError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _documents, _object_diff
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import ManifestReadError
+from ....module_utils._kubernetes import _client, _manifests_plan, _object_text
+from ....module_utils._kubernetes._model import KubernetesObject
+from ....module_utils._problem import to_one_line
+from ..._settings._manifests import _documents, _object_diff
+from ..._settings._manifests._model import ManifestReadError
+from ._mask import SecretMask
+from ._row import Chart, ChartError
 
 CRD_KIND = "CustomResourceDefinition"
 KEPT_KINDS = ("Namespace", "PersistentVolume", "PersistentVolumeClaim", CRD_KIND)

@@ -12,14 +12,14 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._model import KubernetesObject
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _objects
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._cluster import ReleaseClient
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._content import ChartContent
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._helm import Helm, HelmError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._history import ReleaseHistory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import Chart
+from ....module_utils._kubernetes import _client, _manifests_plan
+from ....module_utils._kubernetes._model import KubernetesObject
+from . import _objects
+from ._cluster import ReleaseClient
+from ._content import ChartContent
+from ._helm import Helm, HelmError
+from ._history import ReleaseHistory
+from ._row import Chart
 
 _NOT_OWNED = "exists and cannot be imported"
 _FOREIGN_NAMESPACE = re.compile(rf'Namespace "([a-z0-9-]+)" in namespace "[^"]*" {_NOT_OWNED}')

@@ -11,10 +11,10 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _value_reader, _value_types
+from ....module_utils import _names
+from ....module_utils._problem import Problem, show, show_name
+from ..._common._plain import to_plain
+from ..._settings._values import _value_reader, _value_types
 
 OCI_SCHEME = "oci://"
 MAX_RELEASE_LENGTH = 53

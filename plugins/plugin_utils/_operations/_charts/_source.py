@@ -18,22 +18,17 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache, _unpacked_bundle
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._content import ChartContent
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._helm import Helm, HelmError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._mask import SecretMask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import (
-    OCI_SCHEME,
-    Chart,
-    ChartError,
-    resolve_path,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
+from ....module_utils._kubernetes import _client
+from ....module_utils._problem import show
+from ..._common import _local
+from ..._common._formats import _bundle_contents
+from ..._common._run_files import _journal, _run_folder
+from ..._define._artifacts import _cache, _unpacked_bundle
+from ..._state._records import _pins
+from ._content import ChartContent
+from ._helm import Helm, HelmError
+from ._mask import SecretMask
+from ._row import OCI_SCHEME, Chart, ChartError, resolve_path
 
 
 def build_artifact_name(chart: Chart) -> str:

@@ -18,17 +18,10 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._row import (
-    Chart,
-    ChartError,
-    resolve_path,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _documents, _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import (
-    ManifestReadError,
-    ReadResult,
-)
+from ....module_utils import _redaction
+from ..._settings._manifests import _documents, _files
+from ..._settings._manifests._model import ManifestReadError, ReadResult
+from ._row import Chart, ChartError, resolve_path
 
 MAX_LABEL_BITS = 220
 """So many bits fit into a label."""

@@ -8,12 +8,8 @@ from __future__ import annotations
 import collections
 import itertools
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._protobuf import read_field, read_repeated_field
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy._model import (
-    StoredObject,
-    read_text,
-    read_texts,
-)
+from ....module_utils._protobuf import read_field, read_repeated_field
+from ._model import StoredObject, read_text, read_texts
 
 RESOURCES = ("clusterrolebindings", "clusterroles", "rolebindings", "roles")
 

@@ -10,17 +10,12 @@ import re
 from collections.abc import Iterable, Iterator
 from pathlib import PurePosixPath
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _fitting, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _source
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._application_checks import (
-    ADDRESSES,
-    parse_range,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import NONE, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._value_checks import (
-    ENCRYPTION_FLAG,
-)
+from ....module_utils._problem import Problem, show
+from ..._settings._application_checks import ADDRESSES, parse_range
+from ..._settings._model import NONE, Inventory
+from ..._settings._variables._value_checks import ENCRYPTION_FLAG
+from .._backup import _fitting, _snapshot
+from . import _source
 
 VARIABLE = "restore_copy_of"
 BACKUP_DIRECTORIES = ("etcd_snapshot_destination", "pki_archive_directory")

@@ -9,26 +9,13 @@ import dataclasses
 import time
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import PREFIX as SMOKE_TEST_PREFIX
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _fitting,
-    _keys,
-    _progress,
-    _snapshot,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import (
-    _checks,
-    _model,
-    _plan,
-    _policies,
-    _preview,
-    _source,
-    _survey,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive
+from ....module_utils import _version
+from ....module_utils._problem import show_name
+from ....module_utils._smoke._objects import PREFIX as SMOKE_TEST_PREFIX
+from ..._settings._addon_table import BUILT_IN
+from ..._state._pki import _archive
+from .._backup import _fitting, _keys, _progress, _snapshot
+from . import _checks, _model, _plan, _policies, _preview, _source, _survey
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

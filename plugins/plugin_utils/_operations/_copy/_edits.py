@@ -12,11 +12,11 @@ import re
 import uuid
 from collections.abc import Callable, Collection, Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _protobuf
-from ansible_collections.quorate.kubernetes.plugins.module_utils._protobuf import read_field, read_repeated_field
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._objects import PREFIX as SMOKE_TEST_PREFIX
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _allowlist
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy._model import (
+from ....module_utils import _protobuf
+from ....module_utils._protobuf import read_field, read_repeated_field
+from ....module_utils._smoke._objects import PREFIX as SMOKE_TEST_PREFIX
+from . import _allowlist
+from ._model import (
     ANNOTATIONS,
     DELETION_TIME,
     ENTRY_NAME,

@@ -11,14 +11,9 @@ import json
 from collections.abc import Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._protobuf import (
-    ProtobufError,
-    read_field,
-    read_integer,
-    read_repeated_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _objects, _snapshot
+from ....module_utils._problem import show_name
+from ....module_utils._protobuf import ProtobufError, read_field, read_integer, read_repeated_field
+from .._backup import _objects, _snapshot
 
 LABEL = "quorate.io/allowed-in-copy"
 """With the name of the copy as its value, it counts like an entry of restore_copy_keeps."""

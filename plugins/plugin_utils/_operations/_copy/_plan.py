@@ -8,26 +8,14 @@ from __future__ import annotations
 import collections
 from collections.abc import Callable, Collection, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model as _addons
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _encryption,
-    _objects,
-    _restore_plan,
-    _snapshot,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import (
-    _allowlist,
-    _edits,
-    _model,
-    _source,
-    _survey,
-    _workloads,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy._model import StoredObject
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy._reasons import Reason
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN
+from ....module_utils._addons import _model as _addons
+from ....module_utils._kubernetes import _tokens
+from ....module_utils._pools import _model as _pools
+from ..._settings._addon_table import BUILT_IN
+from .._backup import _encryption, _objects, _restore_plan, _snapshot
+from . import _allowlist, _edits, _model, _source, _survey, _workloads
+from ._model import StoredObject
+from ._reasons import Reason
 
 _TRANSIENT = (
     "certificatesigningrequests/",

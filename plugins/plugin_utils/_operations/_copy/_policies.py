@@ -13,9 +13,9 @@ import uuid
 from collections.abc import Collection
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _allowlist, _workloads
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy._model import LABEL
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN
+from ..._settings._addon_table import BUILT_IN
+from . import _allowlist, _workloads
+from ._model import LABEL
 
 HOLD = "quorate-copy-hold"
 RELEASE_COMMAND = f"kubectl delete validatingadmissionpolicybinding {HOLD}"

@@ -7,14 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    Destination,
-    Isolation,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _plan, _policies
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy._reasons import Reason
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._isolation import ENFORCE
+from ....module_utils._problem import show
+from ..._common._facts._cluster_topology import Destination, Isolation
+from ..._settings._network._isolation import ENFORCE
+from . import _plan, _policies
+from ._reasons import Reason
 
 _MOST_EXAMPLES = 5
 

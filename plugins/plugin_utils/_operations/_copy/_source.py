@@ -13,21 +13,15 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import ALL_AUTHORITIES
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _backups, _keys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup._snapshot import SnapshotError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _encodings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _archive,
-    _authority,
-    _generations,
-    _owner,
-    _rotation,
-)
+from ....module_utils import _pem
+from ....module_utils._kubernetes import _tokens
+from ....module_utils._pki._model import ALL_AUTHORITIES
+from ..._common import _local
+from ..._common._formats import _x509
+from ..._state._pki import _archive, _authority, _generations, _owner, _rotation
+from .._backup import _backups, _keys
+from .._backup._snapshot import SnapshotError
+from . import _encodings
 
 if TYPE_CHECKING:
     from cryptography import x509

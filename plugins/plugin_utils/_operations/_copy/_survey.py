@@ -9,17 +9,8 @@ import dataclasses
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _encryption,
-    _objects,
-    _snapshot,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import (
-    _access,
-    _edits,
-    _model,
-    _workloads,
-)
+from .._backup import _encryption, _objects, _snapshot
+from . import _access, _edits, _model, _workloads
 
 BOOTSTRAP_TOKENS = "secrets/kube-system/bootstrap-token-"
 

@@ -13,18 +13,9 @@ import itertools
 import json
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._protobuf import (
-    parse_fields,
-    read_field,
-    read_integer,
-    read_repeated_field,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _allowlist, _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy._model import (
-    SPEC,
-    read_path,
-    read_text,
-)
+from ....module_utils._protobuf import parse_fields, read_field, read_integer, read_repeated_field
+from . import _allowlist, _model
+from ._model import SPEC, read_path, read_text
 
 TEMPLATES = {
     "cronjobs": (SPEC, 5, SPEC, 6),

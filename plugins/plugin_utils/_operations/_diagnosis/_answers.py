@@ -9,8 +9,8 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _observe
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _run_folder
+from ....module_utils._diagnosis import _observe
+from ..._common._run_files import _journal, _run_folder
 
 MAX_PARTS = 4 * _observe.MAX_UNITS
 MAX_CHARACTERS = (_observe.MAX_UNITS + 2) * (_observe.MAX_JOURNAL_BYTES + _observe.MAX_UNIT_BYTES)

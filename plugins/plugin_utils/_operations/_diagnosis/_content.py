@@ -14,12 +14,12 @@ import urllib.parse
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
-from ansible_collections.quorate.kubernetes.plugins.module_utils._diagnosis import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _upgrade
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._diagnosis._answers import UnitsReport
+from ....module_utils import _redaction
+from ....module_utils._diagnosis import _observe
+from ....module_utils._host_observation import Observation
+from ....module_utils._problem import show_hosts, to_one_line
+from ..._observe._preflight import _upgrade
+from ._answers import UnitsReport
 
 MAX_HOSTS = 20
 """So many hosts in trouble are read. More of them likely have the same cause."""

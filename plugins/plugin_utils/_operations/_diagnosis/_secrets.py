@@ -13,14 +13,14 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _redaction
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts import _row as _charts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _addon_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _inventory_check, _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values, _value_types
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._value_reader import VariableError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ....module_utils import _redaction
+from ..._common._plain import to_plain
+from ..._settings import _addon_table
+from ..._settings._manifests import _inventory_check, _reader
+from ..._settings._values import _text_values, _value_types
+from ..._settings._values._value_reader import VariableError
+from ..._settings._variables import _expressions
+from .._charts import _row as _charts
 
 PUBLIC_KEYS = frozenset(
     {

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _keys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ....module_utils._pki import _model
+from ..._common._formats import _x509
+from ..._state._pki import _authority
+from .._backup import _keys
 
 
 class _ArchiveStore(_authority.AuthorityStore):

@@ -17,15 +17,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _encryption,
-    _keys,
-    _snapshot,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._drill import _authorities
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive, _authority
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client
+from ....module_utils._problem import to_one_line
+from ..._state._pki import _archive, _authority
+from ..._state._remote import _client
+from .._backup import _encryption, _keys, _snapshot
+from . import _authorities
 
 SECRETS = "secrets"
 HOUR = 3600

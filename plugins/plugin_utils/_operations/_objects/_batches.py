@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from typing import TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import BATCH_BYTES
+from ....module_utils._objects._model import BATCH_BYTES
 
 Item = TypeVar("Item")
 

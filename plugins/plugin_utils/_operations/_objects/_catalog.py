@@ -13,8 +13,8 @@ import dataclasses
 import json
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import StoredName
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _objects, _snapshot
+from ....module_utils._objects._model import StoredName
+from .._backup import _objects, _snapshot
 
 
 @dataclasses.dataclass

@@ -15,15 +15,9 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
-    Manifest,
-    RestoreError,
-    describe,
-    get_type,
-    list_owners,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _reader
+from ....module_utils._objects._model import Manifest, RestoreError, describe, get_type, list_owners
+from ..._common import _git, _local
+from ..._settings._manifests import _reader
 
 PARENT = ".objects"
 """In the cluster directory. It is hidden, because Ansible must not read the manifests as inventory."""

@@ -12,16 +12,9 @@ import copy
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
-    POSTGRES_CLUSTER,
-    Manifest,
-    describe,
-    get_key,
-    get_type,
-    list_owners,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools
+from ....module_utils._kubernetes import _tokens
+from ....module_utils._objects._model import POSTGRES_CLUSTER, Manifest, describe, get_key, get_type, list_owners
+from ....module_utils._pools import _model as _pools
 
 _KEPT_METADATA = ("name", "namespace", "labels", "annotations", "finalizers", "ownerReferences", "managedFields")
 _RECREATED_BY_OWNER = ("Pod", "ControllerRevision.apps", "EndpointSlice.discovery.k8s.io")

@@ -10,8 +10,8 @@ import dataclasses
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
+from ....module_utils._kubernetes import _manifests_plan
+from ....module_utils._objects._model import (
     POSTGRES_CLUSTER,
     Manifest,
     describe,

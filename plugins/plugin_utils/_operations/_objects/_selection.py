@@ -10,7 +10,7 @@ import dataclasses
 import itertools
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
+from ....module_utils._objects._model import (
     Manifest,
     RestoreError,
     StoredName,
@@ -21,9 +21,9 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model
     get_volume_name,
     list_owners,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._objects import _export
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._objects._catalog import Catalog
+from .._backup import _encryption, _snapshot
+from . import _export
+from ._catalog import Catalog
 
 MAX_SUGGESTIONS = 10
 _DEFINITION = "CustomResourceDefinition.apiextensions.k8s.io"

@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import (
+from ....module_utils._objects._model import (
     MANAGER,
     Manifest,
     describe,
@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model
     get_volume_name,
     list_owners,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._objects import _plan
+from . import _plan
 
 
 @dataclasses.dataclass(frozen=True)

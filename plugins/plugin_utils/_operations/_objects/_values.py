@@ -10,13 +10,9 @@ import json
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._objects._model import Manifest, StoredName
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
-    _encryption,
-    _objects,
-    _snapshot,
-)
+from ....module_utils._kubernetes import _manifests_plan
+from ....module_utils._objects._model import Manifest, StoredName
+from .._backup import _encryption, _objects, _snapshot
 
 
 def decrypt(

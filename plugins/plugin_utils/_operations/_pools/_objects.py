@@ -11,11 +11,11 @@ import urllib.parse
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import Definition
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _program
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _pool_secrets
+from ....module_utils._pools import _model
+from ....module_utils._pools._definition import Definition
+from ..._common._facts._cluster_topology import Topology
+from ..._state._pki import _pool_secrets
+from . import _program
 
 RBAC = "rbac.authorization.k8s.io"
 

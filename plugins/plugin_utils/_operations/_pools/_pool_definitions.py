@@ -11,27 +11,19 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import ADDONS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _network_observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import DefinitionContent
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import (
-    _binaries,
-    _component_definitions,
-    _stand_in,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._views import PartialMapping
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _system_packages
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _pool_settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _host_files,
-    _pool_secrets,
-)
+from ....module_utils._artifacts import _plan
+from ....module_utils._component_table import ADDONS
+from ....module_utils._kubernetes import _network_observe
+from ....module_utils._pools import _model
+from ....module_utils._pools._definition import DefinitionContent
+from ..._common import _ansible
+from ..._common._facts import _cluster_topology, _observation
+from ..._common._plain import to_plain
+from ..._define import _binaries, _component_definitions, _stand_in
+from ..._define._views import PartialMapping
+from ..._settings import _system_packages
+from ..._settings._variables import _pool_settings
+from ..._state._pki import _authority, _host_files, _pool_secrets
 
 SYSTEM = """{
     'allows_selinux': node_allow_selinux_enforcing | bool,

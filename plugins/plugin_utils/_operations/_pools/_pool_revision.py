@@ -16,9 +16,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._component_table import SCRIPT_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._definition import DefinitionContent
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._templates import ROLES
+from ....module_utils._component_table import SCRIPT_DIRECTORY
+from ....module_utils._pools._definition import DefinitionContent
+from ..._settings._variables._templates import ROLES
 
 CODE_REVISIONS = Path(__file__).with_name("code_revisions.json")
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import ast
+import importlib.util
 import io
 import zipfile
 from collections.abc import Iterator
@@ -18,7 +19,7 @@ PACKAGE = "ansible_collections.quorate.kubernetes.plugins"
 def read_modules(name: str) -> dict[str, str]:
     """Return the sources of the program C(agent) or C(approver), by the dotted names of their modules."""
     sources = {"__main__": f"from {PACKAGE}.module_utils._pools._{name} import main\n\nmain()\n"}
-    pending = list(_list_imports(ast.parse(sources["__main__"])))
+    pending = list(_list_imports(ast.parse(sources["__main__"]), package=""))
     while pending:
         imported = pending.pop()
         if imported in sources or not imported.startswith(f"{PACKAGE}."):
@@ -27,23 +28,28 @@ def read_modules(name: str) -> dict[str, str]:
         path = PLUGINS / (relative_name.replace(".", "/") + ".py")
         if path.is_file():
             sources[imported] = path.read_text(encoding="utf-8")
-            pending += _list_imports(ast.parse(sources[imported]))
+            pending += _list_imports(ast.parse(sources[imported]), package=imported.rpartition(".")[0])
         else:
             # It is a name in a module.
             pending.append(imported.rpartition(".")[0])
     return sources
 
 
-def _list_imports(node: ast.AST) -> Iterator[str]:
+def resolve_import(node: ast.ImportFrom, *, package: str) -> str:
+    """Return the full name of the module or package from which a statement in this package imports."""
+    return importlib.util.resolve_name("." * node.level + (node.module or ""), package)
+
+
+def _list_imports(node: ast.AST, *, package: str) -> Iterator[str]:
     """List the full dotted names that code imports at run time."""
     if isinstance(node, ast.Import):
         yield from (alias.name for alias in node.names)
     elif isinstance(node, ast.ImportFrom):
-        yield from (f"{node.module}.{alias.name}" for alias in node.names)
+        yield from (f"{resolve_import(node, package=package)}.{alias.name}" for alias in node.names)
     elif not _is_for_type_checkers(node):
         for child in ast.iter_child_nodes(node):
             if not isinstance(child, ast.expr):
-                yield from _list_imports(child)
+                yield from _list_imports(child, package=package)
 
 
 def _is_for_type_checkers(node: ast.AST) -> bool:

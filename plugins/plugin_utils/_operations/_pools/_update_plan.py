@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _approval_plan, _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Pool
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
+from ....module_utils._kubernetes import _node_plan
+from ....module_utils._pools import _approval_plan, _model
+from ..._common._facts._cluster_topology import Pool
+from ..._plan._rollout import _rollout_plan
 
 NodeSummary = Mapping[str, Any]
 

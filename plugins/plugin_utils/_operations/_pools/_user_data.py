@@ -12,7 +12,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
+from ..._common._facts._cluster_topology import Topology
 
 MAX_BYTES = 16000
 """Bytes. AWS takes 16 KB, and other clouds more."""

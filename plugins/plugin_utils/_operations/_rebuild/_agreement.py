@@ -17,22 +17,14 @@ from typing import TYPE_CHECKING, TypeVar
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._rebuild._master_files import (
-    POOL_KEY,
-    REQUIRED,
-    MasterFiles,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _host_files, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._authority import AuthorityError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._host_report import (
-    BUNDLES,
-    CERTIFICATES,
-    list_pem_ids,
-)
+from ....module_utils import _pem
+from ....module_utils._pki import _model
+from ....module_utils._problem import show_hosts
+from ..._common._formats import _x509
+from ..._state._pki import _host_files, _pool_secrets
+from ..._state._pki._authority import AuthorityError
+from ..._state._witness._host_report import BUNDLES, CERTIFICATES, list_pem_ids
+from ._master_files import POOL_KEY, REQUIRED, MasterFiles
 
 if TYPE_CHECKING:
     from cryptography import x509

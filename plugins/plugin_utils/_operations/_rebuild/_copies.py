@@ -11,17 +11,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._rebuild._agreement import ClusterKeys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _archive,
-    _authority,
-    _authority_apply,
-    _generations,
-    _rotation,
-)
+from ....module_utils._pki import _model
+from ..._common import _local
+from ..._common._formats import _x509
+from ..._state._pki import _archive, _authority, _authority_apply, _generations, _rotation
+from ._agreement import ClusterKeys
 
 LOCKED = "Correct {variable}. If the passphrase is lost, set a new one, and run with -e rotate_lost=passphrase."
 

@@ -12,10 +12,10 @@ import dataclasses
 import re
 from collections.abc import Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._rebuild import _master_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._rebuild._master_files import MasterFiles
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import SETTINGS_FILE
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults, _size_table
+from ..._settings._network._network import SETTINGS_FILE
+from ..._settings._sizes import _initial_defaults, _size_table
+from . import _master_files
+from ._master_files import MasterFiles
 
 
 def derive_scale(masters: Sequence[MasterFiles]) -> _initial_defaults.ScaleRecord:

@@ -12,19 +12,15 @@ import os
 import time
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._rebuild import _agreement, _defaults
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._rebuild._master_files import MasterFiles
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _authority_apply,
-    _rotation,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _document, _memory
+from ....module_utils._pki import _model
+from ..._common import _local
+from ..._common._formats import _x509
+from ..._settings._sizes import _initial_defaults
+from ..._state._lock import _claim
+from ..._state._pki import _authority, _authority_apply, _rotation
+from ..._state._records import _document, _memory
+from . import _agreement, _defaults
+from ._master_files import MasterFiles
 
 
 @dataclasses.dataclass(frozen=True, repr=False)

@@ -10,25 +10,13 @@ import hashlib
 import secrets
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _mask
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._observation_shape import (
-    TEXT,
-    allow_none,
-    expect_fields,
-    expect_mapping,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import SETTINGS_FILE
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _host_files,
-    _pool_secrets,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._host_report import (
-    BUNDLES,
-    CERTIFICATES,
-)
+from ....module_utils import _component_table, _mask
+from ..._common._facts._observation_shape import TEXT, allow_none, expect_fields, expect_mapping
+from ..._common._run_files import _run_folder
+from ..._settings._network._network import SETTINGS_FILE
+from ..._state._lock import _claim
+from ..._state._pki import _authority, _host_files, _pool_secrets
+from ..._state._witness._host_report import BUNDLES, CERTIFICATES
 
 POOL_KEY = "/etc/kubernetes/kube-controller-manager/pool-ca.key"
 API_SERVER_UNIT = "/etc/systemd/system/kube-apiserver.service"

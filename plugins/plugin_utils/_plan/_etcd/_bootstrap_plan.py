@@ -16,9 +16,9 @@ import dataclasses
 from collections.abc import Collection, Mapping
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd import _damage_plan
+from ....module_utils._etcd import _quorum
+from ....module_utils._problem import show_hosts
+from . import _damage_plan
 
 # What a host does.
 BOOTSTRAP = "bootstrap"

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _damage, _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ....module_utils._etcd import _damage, _quorum
+from ....module_utils._problem import to_one_line
 
 # The component names of the main etcd, and of the etcd for Events.
 MAIN_ETCD = "etcd"

@@ -14,9 +14,9 @@ import hashlib
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ....module_utils import _version
+from ....module_utils._etcd import _quorum
+from ....module_utils._problem import to_one_line
 
 # The actions of a decision.
 NOTHING = "nothing"

@@ -12,8 +12,8 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd import _damage_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd._healing_plan import (
+from . import _damage_plan
+from ._healing_plan import (
     DAY,
     HEAL,
     NOTHING,

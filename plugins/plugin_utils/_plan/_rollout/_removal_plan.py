@@ -12,11 +12,11 @@ import dataclasses
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name, to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _volume_report
+from ....module_utils._etcd import _quorum
+from ....module_utils._names import index_by_node_name, to_node_name
+from ....module_utils._pools._model import POOL
+from ....module_utils._problem import show_hosts, to_one_line
+from . import _volume_report
 
 ABANDON_HINT = "add -e remove_abandon_volumes=true"
 

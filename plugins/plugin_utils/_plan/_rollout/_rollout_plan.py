@@ -12,10 +12,10 @@ import dataclasses
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import API_COMPONENTS
+from ....module_utils._components import _plan
+from ....module_utils._kubernetes import _cluster_state
+from ....module_utils._pools import _model as _pools_model
+from ..._common._facts._cluster_topology import API_COMPONENTS
 
 # Stages in their order. One step or play changes the hosts of each stage.
 JOIN_ETCD = "join_etcd"

@@ -9,12 +9,12 @@ import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _runtime_damage
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
+from ....module_utils import _component_table
+from ....module_utils._components import _runtime_damage
+from ....module_utils._components._plan import RESTART
+from ....module_utils._problem import Problem, show_hosts
+from ..._settings._values import _text_values
+from ._rollout_plan import HostPlan
 
 VARIABLE = "container_runtime_rebuild"
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ....module_utils._names import to_node_name
+from ....module_utils._problem import to_one_line
 
 MAX_SHOWN_PER_HOST = 50
 

@@ -13,38 +13,21 @@ import itertools
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _firewall
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import (
-    RESTART,
-    START,
-    UNCHANGED,
-    choose_host_action,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _readiness
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    API_COMPONENTS,
-    Host,
-    Topology,
-    get_maintenance,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _paths
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import (
-    _fitness,
-    _network_findings,
-    _upgrade,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd._bootstrap_plan import BOOTSTRAP
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import (
-    HostPlan,
-    RolloutStep,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _steps
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import GROUPS, LEAVING, LEAVING_ETCD
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _pool_secrets
+from ....module_utils import _firewall
+from ....module_utils._components._plan import RESTART, START, UNCHANGED, choose_host_action
+from ....module_utils._etcd._snapshot_plan import UPLOAD_KIND
+from ....module_utils._host_observation import Observation
+from ....module_utils._kubernetes import _readiness
+from ....module_utils._problem import show_hosts
+from ..._common._facts._cluster_topology import API_COMPONENTS, Host, Topology, get_maintenance
+from ..._observe._connections import _paths
+from ..._observe._preflight import _fitness, _network_findings, _upgrade
+from ..._settings._model import GROUPS, LEAVING, LEAVING_ETCD
+from ..._state._pki import _pool_secrets
+from .._etcd._bootstrap_plan import BOOTSTRAP
+from .._rollout import _rollout_plan
+from .._rollout._rollout_plan import HostPlan, RolloutStep
+from . import _model, _steps
 
 MAX_SHOWN_STEPS = 50
 ASKED_WORKERS = 3

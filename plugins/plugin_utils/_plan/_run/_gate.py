@@ -11,8 +11,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _plan_file
+from ..._common._run_files import _journal, _run_folder
+from . import _plan_file
 
 _BEGIN = "gate/begin"
 _APPROVED = "gate/approved"

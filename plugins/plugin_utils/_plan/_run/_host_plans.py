@@ -11,18 +11,18 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import RESTART, START, UNCHANGED
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._node_plan import CORDONED_BY, is_canary
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe import _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run._model import Survey
+from ....module_utils import _component_table
+from ....module_utils._components._plan import RESTART, START, UNCHANGED
+from ....module_utils._host_observation import Observation
+from ....module_utils._kubernetes._node_plan import CORDONED_BY, is_canary
+from ....module_utils._problem import to_one_line
+from ..._action import _base
+from ..._common._facts import _observation
+from ..._common._facts._cluster_topology import Topology
+from ..._observe import _outdated_pods
+from .._rollout import _rollout_plan
+from .._rollout._rollout_plan import HostPlan
+from ._model import Survey
 
 # The names under which the tasks register their results.
 ETCD = "etcd_plan"

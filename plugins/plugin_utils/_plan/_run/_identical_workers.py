@@ -20,32 +20,21 @@ from typing import Any, Literal
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model as _components_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _plan as _components_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology, _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import (
-    _bans,
-    _binaries,
-    _certificate_plan,
-    _component_definitions,
-    _in_roles,
-    _stand_in,
-    _views,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _host_plans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _visible_roles,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ....module_utils._artifacts import _plan as _artifacts_plan
+from ....module_utils._components import _model as _components_model
+from ....module_utils._components import _plan as _components_plan
+from ....module_utils._host_observation import Observation
+from ....module_utils._pki import _model as _pki_model
+from ..._common import _ansible, _local
+from ..._common._facts import _cluster_topology, _observation
+from ..._common._facts._cluster_topology import Host
+from ..._common._formats import _x509
+from ..._common._plain import to_plain
+from ..._define import _bans, _binaries, _certificate_plan, _component_definitions, _in_roles, _stand_in, _views
+from ..._settings._variables import _expressions, _visible_roles
+from ..._state._pki import _authority
+from .._rollout._rollout_plan import HostPlan
+from . import _decide, _host_plans
 
 # YAML and systemd need no quotes for them, as for ordinary names and addresses.
 PLACEHOLDERS: Mapping[Literal["name", "address", "address_ipv6"], str] = {

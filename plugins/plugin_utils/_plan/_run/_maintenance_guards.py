@@ -11,15 +11,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    Topology,
-    get_maintenance,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _maintenance
+from ....module_utils._host_observation import Observation
+from ....module_utils._problem import show_hosts
+from ..._common._facts._cluster_topology import Topology, get_maintenance
+from ..._settings._hosts import _maintenance
+from .._rollout import _rollout_plan
+from . import _decide, _model
 
 STOPPING_MEMBERS = (_rollout_plan.RESTART_ETCD, _rollout_plan.RESTART_EVENTS, _rollout_plan.REBOOT_HOSTS)
 STOPPING_API_SERVERS = (_rollout_plan.RESTART_API_SERVERS, _rollout_plan.REBOOT_HOSTS)

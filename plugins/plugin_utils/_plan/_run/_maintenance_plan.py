@@ -11,18 +11,12 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    Topology,
-    get_maintenance,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _paths
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import (
-    REBOOT_HOSTS,
-    RolloutStep,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _maintenance_guards, _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _maintenance
+from ....module_utils._host_observation import Observation
+from ..._common._facts._cluster_topology import Topology, get_maintenance
+from ..._observe._connections import _paths
+from ..._settings._hosts import _maintenance
+from .._rollout._rollout_plan import REBOOT_HOSTS, RolloutStep
+from . import _decide, _maintenance_guards, _model
 
 
 class MaintenanceError(Exception):

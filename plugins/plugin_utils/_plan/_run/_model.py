@@ -14,7 +14,7 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
+from .._rollout._rollout_plan import HostPlan
 
 Hosts = Sequence[str]
 """Names in the inventory, in the order of the play."""

@@ -15,16 +15,12 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any, TypedDict, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files._journal import (
-    CLUSTER,
-    Change,
-    digest,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model
+from ....module_utils._components._plan import UNCHANGED
+from ....module_utils._problem import show_hosts, to_one_line
+from ..._common._run_files import _journal
+from ..._common._run_files._journal import CLUSTER, Change, digest
+from .._rollout._rollout_plan import HostPlan
+from . import _model
 
 FORMAT = "quorate.kubernetes.plan/1"
 

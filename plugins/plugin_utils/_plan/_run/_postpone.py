@@ -12,10 +12,10 @@ import dataclasses
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _model
+from ....module_utils._pools._model import POOL
+from ..._common._facts._cluster_topology import Topology
+from .._rollout import _rollout_plan
+from . import _decide, _model
 
 NODE_STAGES = (_rollout_plan.RESTART_NODES, _rollout_plan.REBOOT_HOSTS)
 MASTER_LABEL = "node-role.kubernetes.io/control-plane"

@@ -13,9 +13,9 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _run_folder
+from ....module_utils._host_observation import Observation
+from ..._common._facts import _observation
+from ..._common._run_files import _journal, _run_folder
 
 
 def predict(task: _journal.Task, digests: Mapping[str, str]) -> None:

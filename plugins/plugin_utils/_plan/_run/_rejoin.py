@@ -10,16 +10,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import CORRUPT
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Etcd, EtcdEvents, Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._observation_options import (
-    BOOTSTRAP_FILE,
-    EVENTS_BOOTSTRAP_FILE,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd import _bootstrap_plan, _damage_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd._damage_plan import EVENTS_ETCD, MAIN_ETCD
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model
+from ....module_utils._etcd._model import CORRUPT
+from ....module_utils._host_observation import Etcd, EtcdEvents, Observation
+from ..._common._facts._cluster_topology import Topology
+from ..._observe._observation_options import BOOTSTRAP_FILE, EVENTS_BOOTSTRAP_FILE
+from .._etcd import _bootstrap_plan, _damage_plan
+from .._etcd._damage_plan import EVENTS_ETCD, MAIN_ETCD
+from . import _model
 
 
 class RejoinError(Exception):

@@ -12,15 +12,11 @@ import dataclasses
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import (
-    _applications,
-    _new_hosts,
-    _run_folder,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _definition_store
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _model
+from ..._common._facts import _cluster_topology
+from ..._common._plain import to_plain
+from ..._common._run_files import _applications, _new_hosts, _run_folder
+from ..._define import _definition_store
+from . import _decide, _model
 
 FILE = "plan"
 FAILED = "workers_left_out"

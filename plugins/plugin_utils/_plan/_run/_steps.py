@@ -18,7 +18,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
+from .._rollout._rollout_plan import HostPlan
 
 TABLE = Path(__file__).parents[4] / "playbooks/files/steps.yml"
 

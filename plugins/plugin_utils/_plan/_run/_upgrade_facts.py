@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._obstacles import UpgradeFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _upgrade_scope
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run._model import Survey
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _schema_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial
+from ....module_utils._host_observation import Observation
+from ..._common._facts import _observation
+from ..._common._facts._cluster_topology import Topology
+from ..._common._run_files import _run_folder
+from ..._observe._preflight._obstacles import UpgradeFacts
+from ..._settings._programs import _schema_checks
+from ..._settings._versions import _trial
+from . import _upgrade_scope
+from ._model import Survey
 
 
 def collect(topology: Topology, hostvars: Mapping[str, Any], *, survey: Survey) -> UpgradeFacts:

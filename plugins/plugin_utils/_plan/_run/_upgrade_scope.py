@@ -8,12 +8,12 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _upgrade
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run._model import Survey
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial
+from ....module_utils import _version
+from ....module_utils._host_observation import Observation
+from ..._common._facts._cluster_topology import Topology
+from ..._observe._preflight import _upgrade
+from ..._settings._versions import _trial
+from ._model import Survey
 
 
 def get_trial_request(topology: Topology) -> str:

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._plan import UNCHANGED
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
+from ....module_utils._components._plan import UNCHANGED
+from ....module_utils._problem import show_hosts
+from .._rollout._rollout_plan import HostPlan
 
 
 def find_missing_steps(planned: HostPlan, remaining: HostPlan) -> list[str]:

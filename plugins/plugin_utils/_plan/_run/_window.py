@@ -11,7 +11,7 @@ import itertools
 import time
 from collections.abc import Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
+from ..._common._run_files import _run_folder
 
 _START = "window/start"
 _TURNS = "window/turns"

@@ -7,17 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    API,
-    BROKEN,
-    ETCD,
-    NODES,
-    StatusFinding,
-    format_playbook,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _move_plan, _recovery_plan
+from ....module_utils._problem import show_hosts
+from ..._state._etcd_data import _move_plan, _recovery_plan
+from ._model import ClusterFacts
+from ._terms import API, BROKEN, ETCD, NODES, StatusFinding, format_playbook
 
 KIND_CATEGORIES = {"etcd": ETCD, "master": API, "node": NODES}
 

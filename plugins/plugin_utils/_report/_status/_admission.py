@@ -7,16 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    ADMISSION,
-    BROKEN,
-    WARNING,
-    StatusFinding,
-)
+from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._symptoms._model import Symptom
+from . import _symptoms
+from ._model import ClusterFacts
+from ._terms import ADMISSION, BROKEN, WARNING, StatusFinding
 
 DRY_RUN_COMMAND = (
     f"kubectl --namespace=default run {_symptoms_model.DRY_RUN_NAME} --image={_symptoms_model.DRY_RUN_IMAGE} --dry-run=server"

@@ -10,21 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import (
-    ClusterFacts,
-    find_newest_snapshot_time,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    BACKUPS,
-    DAY,
-    WARNING,
-    StatusFinding,
-    format_days,
-    format_playbook,
-    format_ssh,
-)
+from ....module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
+from ....module_utils._problem import show_hosts
+from ._model import ClusterFacts, find_newest_snapshot_time
+from ._terms import BACKUPS, DAY, WARNING, StatusFinding, format_days, format_playbook, format_ssh
 
 UPLOAD_SECONDS = 3600
 """How long a new snapshot may wait for its upload."""

@@ -8,10 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+from ....module_utils._pki import _model as _pki_model
+from ....module_utils._problem import show_hosts
+from ..._state._pki import _authority_apply, _rotation
+from ..._state._witness._validation import KEY_KINDS
+from ._model import ClusterFacts
+from ._terms import (
     BROKEN,
     CERTIFICATES,
     DAY,
@@ -24,8 +26,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     format_ssh,
     group_hosts,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority_apply, _rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._validation import KEY_KINDS
 
 
 class InstalledCertificate(NamedTuple):

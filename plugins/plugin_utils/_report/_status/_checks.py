@@ -8,7 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
+from . import (
     _addresses,
     _admission,
     _backups,
@@ -30,8 +30,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     _workers,
     _workloads,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import StatusFinding
+from ._model import ClusterFacts
+from ._terms import StatusFinding
 
 
 @dataclasses.dataclass(frozen=True)

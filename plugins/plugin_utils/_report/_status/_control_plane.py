@@ -7,24 +7,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _maintenance_plan, _quorum
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cluster_state
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    API,
-    BROKEN,
-    ETCD,
-    WARNING,
-    StatusFinding,
-    format_count,
-    format_playbook,
-    format_ssh,
-    group_hosts,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _recovery_plan
+from ....module_utils._etcd import _maintenance_plan, _quorum
+from ....module_utils._kubernetes import _cluster_state
+from ....module_utils._problem import show_hosts
+from ....module_utils._symptoms import _model as _symptoms_model
+from ..._state._etcd_data import _recovery_plan
+from . import _symptoms
+from ._model import ClusterFacts
+from ._terms import API, BROKEN, ETCD, WARNING, StatusFinding, format_count, format_playbook, format_ssh, group_hosts
 
 
 def describe_fault_tolerance(facts: ClusterFacts) -> str:

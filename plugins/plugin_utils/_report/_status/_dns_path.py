@@ -7,24 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Dns
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _cluster_dns
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._parse import sanitize_text
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    BROKEN,
-    DNS,
-    NETWORK,
-    NODES,
-    WARNING,
-    StatusFinding,
-    format_playbook,
-    group_hosts,
-)
+from ....module_utils._host_observation import Dns
+from ....module_utils._problem import show_hosts
+from ....module_utils._smoke import _dns
+from ....module_utils._symptoms import _cluster_dns
+from ....module_utils._symptoms import _model as _symptoms_model
+from . import _symptoms
+from ._model import ClusterFacts
+from ._parse import sanitize_text
+from ._terms import BROKEN, DNS, NETWORK, NODES, WARNING, StatusFinding, format_playbook, group_hosts
 
 
 def is_usual_address_used(facts: ClusterFacts) -> bool:

@@ -7,19 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd import _damage_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd._damage_plan import EVENTS_ETCD, MAIN_ETCD
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._control_plane import (
-    describe_fault_tolerance,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    BROKEN,
-    ETCD,
-    StatusFinding,
-    format_playbook,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _recovery_plan
+from ..._plan._etcd import _damage_plan
+from ..._plan._etcd._damage_plan import EVENTS_ETCD, MAIN_ETCD
+from ..._state._etcd_data import _recovery_plan
+from ._control_plane import describe_fault_tolerance
+from ._model import ClusterFacts
+from ._terms import BROKEN, ETCD, StatusFinding, format_playbook
 
 
 def check_etcd_data(facts: ClusterFacts) -> Iterator[StatusFinding]:

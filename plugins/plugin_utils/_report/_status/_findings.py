@@ -8,11 +8,13 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _inventory_drift, _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._checks import CHECKS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+from ....module_utils._problem import show_hosts
+from ..._state._witness._finding import Kind
+from ..._state._witness._validation import RESTORE_OPTION
+from . import _inventory_drift, _symptoms
+from ._checks import CHECKS
+from ._model import ClusterFacts
+from ._terms import (
     ADDONS,
     ADMISSION,
     API,
@@ -34,9 +36,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     StatusFinding,
     format_playbook,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._workloads import get_category
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._validation import RESTORE_OPTION
+from ._workloads import get_category
 
 
 def run_checks(facts: ClusterFacts) -> list[StatusFinding]:

@@ -12,16 +12,12 @@ import dataclasses
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import MachineSettings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _sandbox
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs._flag_checks import (
-    ADMISSION_PLUGINS,
-)
+from ....module_utils import _go_flags
+from ....module_utils._problem import show_hosts
+from ..._common._formats._unit_arguments import format_flag_value
+from ..._settings._programs import _sandbox
+from ..._settings._programs._flag_checks import ADMISSION_PLUGINS
+from ._model import MachineSettings
 
 CATEGORY = "hardening"
 

@@ -10,19 +10,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import CRASH_LOOP
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _fitness
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _runtime_rebuild
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _pod_network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._control_plane import (
-    describe_fault_tolerance,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts, HostState
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+from ....module_utils import _component_table, _effects
+from ....module_utils._components._model import CRASH_LOOP
+from ....module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
+from ....module_utils._problem import show_hosts
+from ..._action._contact_causes import ContactProblem
+from ..._observe._preflight import _fitness
+from ..._plan._rollout import _runtime_rebuild
+from . import _pod_network
+from ._control_plane import describe_fault_tolerance
+from ._model import ClusterFacts, HostState
+from ._terms import (
     API,
     BROKEN,
     CERTIFICATES,

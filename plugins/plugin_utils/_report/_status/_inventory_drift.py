@@ -7,22 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    ETCD,
-    INVENTORY,
-    KEYS,
-    NODES,
-    WARNING,
-    StatusFinding,
-    conjugate_be,
-    format_playbook,
-    group_hosts,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._validation import KEY_KINDS
+from ....module_utils import _component_table
+from ....module_utils._problem import show_hosts
+from ..._state._witness._finding import Kind
+from ..._state._witness._validation import KEY_KINDS
+from ._model import ClusterFacts
+from ._terms import ETCD, INVENTORY, KEYS, NODES, WARNING, StatusFinding, conjugate_be, format_playbook, group_hosts
 
 HOST_KINDS = (Kind.RUNNING_HOST, Kind.DEAD_HOST, Kind.OTHER_KIND)
 """The findings of the checkout validation that are about hosts."""

@@ -7,19 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    ADMISSION,
-    API,
-    ETCD,
-    WARNING,
-    StatusFinding,
-    format_ssh,
-)
+from ....module_utils._problem import show_hosts
+from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._symptoms._model import Symptom
+from . import _symptoms
+from ._model import ClusterFacts
+from ._terms import ADMISSION, API, ETCD, WARNING, StatusFinding, format_ssh
 
 SLOW_SYNC_SECONDS = 0.1
 """Ten times what etcd recommends as a limit."""

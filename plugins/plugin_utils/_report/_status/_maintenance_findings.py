@@ -11,21 +11,12 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import get_maintenance
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._control_plane import (
-    describe_fault_tolerance,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    BROKEN,
-    ETCD,
-    HOSTS,
-    WARNING,
-    StatusFinding,
-    format_playbook,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _maintenance
+from ....module_utils._timestamp import parse_api_time
+from ..._common._facts._cluster_topology import get_maintenance
+from ..._settings._hosts import _maintenance
+from ._control_plane import describe_fault_tolerance
+from ._model import ClusterFacts
+from ._terms import BROKEN, ETCD, HOSTS, WARNING, StatusFinding, format_playbook
 
 
 def check_maintenance(facts: ClusterFacts) -> Iterator[StatusFinding]:

@@ -13,17 +13,14 @@ import math
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _host_observation, _timestamp
-from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    Topology,
-    get_maintenance,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._timers import Timers
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _rotation_repair
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _finding
+from ....module_utils import _host_observation, _timestamp
+from ....module_utils._effects import Difference
+from ....module_utils._symptoms import _model as _symptoms_model
+from ..._action._contact_causes import ContactProblem
+from ..._common._facts._cluster_topology import Topology, get_maintenance
+from ..._state._pki import _rotation_repair
+from ..._state._witness import _finding
+from .._timers import Timers
 
 WORKLOAD_KINDS = ("Deployment", "DaemonSet")
 

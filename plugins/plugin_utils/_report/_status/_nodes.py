@@ -9,24 +9,14 @@ import dataclasses
 import re
 from collections.abc import Collection, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import get_maintenance
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _symptoms, _unfinished_runs
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    API,
-    BROKEN,
-    NETWORK,
-    NODES,
-    WARNING,
-    StatusFinding,
-    conjugate_be,
-    format_ssh,
-    group_hosts,
-)
+from ....module_utils._names import to_node_name
+from ....module_utils._pools._model import POOL
+from ....module_utils._problem import show_hosts
+from ....module_utils._symptoms import _model as _symptoms_model
+from ..._common._facts._cluster_topology import get_maintenance
+from . import _symptoms, _unfinished_runs
+from ._model import ClusterFacts
+from ._terms import API, BROKEN, NETWORK, NODES, WARNING, StatusFinding, conjugate_be, format_ssh, group_hosts
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane"
 EFFECTS = {

@@ -12,14 +12,10 @@ from collections.abc import Iterable, Iterator
 
 from markupsafe import Markup
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _picture, _text
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._html import tag
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._report_types import (
-    FindingEntry,
-    MemberEntry,
-    StatusReport,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import HEALTHY
+from . import _picture, _text
+from ._html import tag
+from ._report_types import FindingEntry, MemberEntry, StatusReport
+from ._terms import HEALTHY
 
 PHONE_WIDTH = 340
 SCREEN_WIDTH = 980

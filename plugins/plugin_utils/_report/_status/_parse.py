@@ -15,26 +15,23 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects, _host_observation, _problem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import SERVICES as KUBEADM_SERVICES
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._model import list_deviations
-from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation, Unit
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _cloud_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import IPTABLES_VARIANTS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pools_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe import _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import (
-    _network_policies,
-    _system_checks,
-    _upgrade,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import (
+from ....module_utils import _effects, _host_observation, _problem
+from ....module_utils._adoption._model import SERVICES as KUBEADM_SERVICES
+from ....module_utils._artifacts._plan import CNI_DIRECTORY
+from ....module_utils._components._model import list_deviations
+from ....module_utils._effects import Difference
+from ....module_utils._host_observation import Observation, Unit
+from ....module_utils._kubernetes import _cloud_plan
+from ....module_utils._node_network._model import IPTABLES_VARIANTS
+from ....module_utils._pools import _model as _pools_model
+from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._timestamp import parse_api_time
+from ..._common._facts import _cluster_topology
+from ..._common._formats import _x509
+from ..._observe import _outdated_pods
+from ..._observe._preflight import _network_policies, _system_checks, _upgrade
+from ..._settings._network import _network
+from ._model import (
     WORKLOAD_KINDS,
     ApiServerState,
     ApiState,
@@ -47,7 +44,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     VxlanTunnel,
     find_newest_snapshot_time,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
 
 KEY_FILES = {
     "/etc/kubernetes/kube-apiserver/encryption.yaml": "encryption",

@@ -14,13 +14,10 @@ from typing import NamedTuple
 
 from markupsafe import Markup
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _text
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._html import join, tag
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._report_types import (
-    HostEntry,
-    StatusReport,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import HEALTHY
+from . import _text
+from ._html import join, tag
+from ._report_types import HostEntry, StatusReport
+from ._terms import HEALTHY
 
 GAP = 8
 PADDING = 12

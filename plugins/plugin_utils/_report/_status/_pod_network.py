@@ -9,18 +9,16 @@ import ipaddress
 import shlex
 from collections.abc import Collection, Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
-from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._client import ETCD_ARGUMENTS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
-    SUBNET_FILE,
-    build_lease_key,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_policies
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts, VxlanTunnel
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+from ....module_utils import _effects
+from ....module_utils._effects import Difference
+from ....module_utils._etcd._client import ETCD_ARGUMENTS
+from ....module_utils._node_network._model import SUBNET_FILE, build_lease_key
+from ....module_utils._problem import show_hosts
+from ..._common._facts import _cluster_topology
+from ..._observe._preflight import _network_policies
+from ..._settings._network import _ports
+from ._model import ClusterFacts, VxlanTunnel
+from ._terms import (
     BROKEN,
     NETWORK,
     NODES,
@@ -31,7 +29,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     group_hosts,
     group_hosts_by,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _ports
 
 MAX_PARTITIONS = 10
 NEARLY_FULL_SHARE = 0.8

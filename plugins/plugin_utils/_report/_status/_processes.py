@@ -8,18 +8,10 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe import _outdated_pods
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    HOSTS,
-    NODES,
-    WARNING,
-    StatusFinding,
-    format_playbook,
-    format_ssh,
-    group_hosts_by,
-)
+from ....module_utils._problem import show_hosts
+from ..._observe import _outdated_pods
+from ._model import ClusterFacts
+from ._terms import HOSTS, NODES, WARNING, StatusFinding, format_playbook, format_ssh, group_hosts_by
 
 
 def check_overrides(facts: ClusterFacts) -> Iterator[StatusFinding]:

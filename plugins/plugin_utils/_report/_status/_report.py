@@ -8,8 +8,8 @@ from __future__ import annotations
 import datetime
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_UNIT
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
+from ....module_utils._etcd._snapshot_plan import UPLOAD_UNIT
+from . import (
     _backups,
     _certificates,
     _findings,
@@ -22,21 +22,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     _version_notes,
     _volume_backups,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._report_types import (
-    CertificateEntry,
-    DrillEntry,
-    EtcdEntry,
-    FindingEntry,
-    HostEntry,
-    StatusReport,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    BROKEN,
-    HEALTHY,
-    WARNING,
-    StatusFinding,
-)
+from ._model import ClusterFacts
+from ._report_types import CertificateEntry, DrillEntry, EtcdEntry, FindingEntry, HostEntry, StatusReport
+from ._terms import BROKEN, HEALTHY, WARNING, StatusFinding
 
 FORMAT = 1
 """Version of the structure. It changes only if a key is changed or removed."""

@@ -10,10 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import MachineSettings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import NODES
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _node_protection
+from ....module_utils._problem import show_hosts
+from ..._settings._programs import _node_protection
+from ._model import MachineSettings
+from ._terms import NODES
 
 SETTING = "workers_reserve_resources"
 CONFIG = "workers_kubelet_config"

@@ -9,23 +9,11 @@ import dataclasses
 import itertools
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _problem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    ADDONS,
-    ADMISSION,
-    API,
-    BACKUPS,
-    BROKEN,
-    DNS,
-    NETWORK,
-    NODES,
-    WARNING,
-    WORKLOADS,
-    StatusFinding,
-)
+from ....module_utils import _problem
+from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._symptoms._model import Symptom
+from ._model import ClusterFacts
+from ._terms import ADDONS, ADMISSION, API, BACKUPS, BROKEN, DNS, NETWORK, NODES, WARNING, WORKLOADS, StatusFinding
 
 PROBE_TOPICS = {
     _symptoms_model.CONDITIONS: (NODES, "conditions of nodes"),

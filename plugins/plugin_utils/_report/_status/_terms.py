@@ -10,7 +10,7 @@ import shlex
 from collections.abc import Callable, Collection, Iterable
 from typing import TypeVar
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts, HostState
+from ._model import ClusterFacts, HostState
 
 # States
 HEALTHY = "healthy"

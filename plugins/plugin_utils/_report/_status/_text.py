@@ -5,20 +5,11 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _timers
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _terms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._report_types import (
-    FindingEntry,
-    StatusReport,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    BROKEN,
-    DAY,
-    HEALTHY,
-    UNKNOWN,
-    WARNING,
-)
+from ....module_utils._timestamp import parse_api_time
+from .. import _timers
+from . import _terms
+from ._report_types import FindingEntry, StatusReport
+from ._terms import BROKEN, DAY, HEALTHY, UNKNOWN, WARNING
 
 SYMBOLS = {HEALTHY: "√", WARNING: "‼", BROKEN: "\N{MULTIPLICATION SIGN}"}
 LABELS = {

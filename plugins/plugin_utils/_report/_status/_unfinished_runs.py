@@ -10,12 +10,9 @@ import json
 import shlex
 from collections.abc import Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import (
-    ClusterFacts,
-    UnfinishedRun,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import INVENTORY
+from ....module_utils._problem import strip_unprintable, to_one_line
+from ._model import ClusterFacts, UnfinishedRun
+from ._terms import INVENTORY
 
 
 def parse(holders_by_host: Mapping[str, Sequence[str]]) -> tuple[UnfinishedRun, ...]:

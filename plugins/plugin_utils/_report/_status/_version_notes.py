@@ -11,19 +11,13 @@ from __future__ import annotations
 import datetime
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    get_trial_version,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _vulnerabilities
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import format_playbook
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import (
-    is_valid,
-    make_sort_key,
-    parse_minor,
-)
+from ....module_utils import _component_table, _version
+from ..._common._facts._cluster_topology import get_trial_version
+from ..._settings._versions import _trial
+from ..._settings._versions._versions import is_valid, make_sort_key, parse_minor
+from . import _vulnerabilities
+from ._model import ClusterFacts
+from ._terms import format_playbook
 
 
 def build_notes(facts: ClusterFacts) -> list[str]:

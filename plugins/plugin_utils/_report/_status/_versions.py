@@ -8,17 +8,11 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _upgrade
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    VERSIONS,
-    WARNING,
-    StatusFinding,
-    format_playbook,
-    group_hosts,
-)
+from ....module_utils import _version
+from ....module_utils._problem import show_hosts
+from ..._observe._preflight import _upgrade
+from ._model import ClusterFacts
+from ._terms import VERSIONS, WARNING, StatusFinding, format_playbook, group_hosts
 
 
 def check_versions(facts: ClusterFacts) -> Iterator[StatusFinding]:

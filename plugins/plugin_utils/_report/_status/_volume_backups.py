@@ -7,17 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import LAST_BACKUP, Symptom
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    BACKUPS,
-    DAY,
-    WARNING,
-    StatusFinding,
-    format_days,
-)
+from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._symptoms._model import LAST_BACKUP, Symptom
+from . import _symptoms
+from ._model import ClusterFacts
+from ._terms import BACKUPS, DAY, WARNING, StatusFinding, format_days
 
 PAGE = "docs/volumes.md"
 

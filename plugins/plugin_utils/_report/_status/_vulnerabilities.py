@@ -11,14 +11,9 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    VERSIONS,
-    WARNING,
-    StatusFinding,
-    format_playbook,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import make_sort_key
+from ..._settings._versions._versions import make_sort_key
+from ._model import ClusterFacts
+from ._terms import VERSIONS, WARNING, StatusFinding, format_playbook
 
 
 @dataclasses.dataclass(frozen=True)

@@ -7,13 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
-    NODES,
-    WARNING,
-    StatusFinding,
-    format_playbook,
-)
+from ._model import ClusterFacts
+from ._terms import NODES, WARNING, StatusFinding, format_playbook
 
 
 def check_workers(facts: ClusterFacts) -> Iterator[StatusFinding]:

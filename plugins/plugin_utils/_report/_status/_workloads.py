@@ -8,14 +8,14 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable, Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _runtime_damage
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import Symptom
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _runtime_rebuild
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _dns_path, _symptoms
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import ClusterFacts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import (
+from ....module_utils._components import _runtime_damage
+from ....module_utils._problem import show_hosts
+from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._symptoms._model import Symptom
+from ..._plan._rollout import _runtime_rebuild
+from . import _dns_path, _symptoms
+from ._model import ClusterFacts
+from ._terms import (
     ADDONS,
     ADMISSION,
     API,

@@ -15,12 +15,12 @@ import ipaddress
 import re
 from collections.abc import Collection, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import check_host_address, parse_ipv4_address
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host, Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _identity
+from ....module_utils._host_observation import Observation
+from ....module_utils._names import check_host_address, parse_ipv4_address
+from ....module_utils._problem import show_hosts, show_name
+from ..._common._facts._cluster_topology import Host, Topology
+from .. import _record
+from . import _identity
 
 FILE = "node_addresses.txt"
 LINE = re.compile(r"(\S+)\s+has the address\s+(\d+\.\d+\.\d+\.\d+)")

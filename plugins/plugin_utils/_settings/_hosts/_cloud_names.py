@@ -11,9 +11,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import MAX_NODE_NAME_LENGTH, to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ....module_utils._names import MAX_NODE_NAME_LENGTH, to_node_name
+from ....module_utils._problem import Problem, show_hosts
+from .._model import Inventory
 
 PRIVATE_DNS_NAME = re.compile(r"ip(-\d+){4}\.[a-z0-9-]+\.compute\.internal")
 

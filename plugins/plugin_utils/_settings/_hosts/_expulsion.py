@@ -15,9 +15,9 @@ import re
 import time
 from collections.abc import Collection, Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name, to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
+from ....module_utils._names import index_by_node_name, to_node_name
+from ....module_utils._problem import Problem
+from .. import _record
 
 FILE = "expelled_hosts.txt"
 

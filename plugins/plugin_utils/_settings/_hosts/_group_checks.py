@@ -10,16 +10,11 @@ import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_within_edits
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _other_tools, _replacement
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import (
-    GROUPS,
-    LEAVING,
-    LEAVING_ETCD,
-    Inventory,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
+from ....module_utils._names import find_within_edits
+from ....module_utils._problem import Problem, show, show_hosts, show_name
+from .._model import GROUPS, LEAVING, LEAVING_ETCD, Inventory
+from .._values import _text_values
+from . import _other_tools, _replacement
 
 MAX_HOSTS = 6000
 """Hosts in the groups of the cluster. Kubernetes supports 5,000 nodes."""

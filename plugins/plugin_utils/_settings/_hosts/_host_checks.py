@@ -7,15 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    check_host_address,
-    check_host_name,
-    parse_ipv4_address,
-    to_node_name,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _addresses
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ....module_utils._names import check_host_address, check_host_name, parse_ipv4_address, to_node_name
+from ....module_utils._problem import Problem, show, show_hosts
+from .._model import Inventory
+from . import _addresses
 
 
 def find_problems(inventory: Inventory) -> Iterator[Problem]:

@@ -11,10 +11,10 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import check_host_address
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Host
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ....module_utils._host_observation import Observation
+from ....module_utils._names import check_host_address
+from ..._common._facts._cluster_topology import Host
+from ..._common._formats import _x509
 
 CERTIFICATES = ("/etc/kubernetes/kubelet/serving.crt", "/etc/etcd/pki/peer.crt")
 

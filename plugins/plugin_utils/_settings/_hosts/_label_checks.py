@@ -8,13 +8,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    check_label_key,
-    check_label_value,
-    check_taint,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ....module_utils._names import check_label_key, check_label_value, check_taint
+from ....module_utils._problem import Problem, show
+from .._model import Inventory
 
 # kubelet sets these labels of its node, and sets them back if somebody changes them.
 KUBELET_LABELS = (

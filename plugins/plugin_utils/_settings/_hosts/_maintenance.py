@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
+from .. import _record
 
 FILE = "hosts_in_maintenance.txt"
 HEADING = "# The playbook maintenance has taken these hosts out. Runs and the etcd watcher leave them alone.\n"

@@ -9,9 +9,9 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_address, to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ....module_utils._names import parse_ipv4_address, to_node_name
+from ....module_utils._problem import Problem, show, show_hosts
+from .._model import Inventory
 
 
 def _invert(table: Mapping[str, str]) -> dict[str, str]:

@@ -14,9 +14,9 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_address
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ....module_utils._names import parse_ipv4_address
+from ....module_utils._problem import show_hosts
+from .._model import Inventory
 
 ADDRESS = "node_address"
 CONNECTION = "ansible_host"

@@ -11,18 +11,13 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    MAX_NODE_NAME_LENGTH,
-    is_label,
-    parse_ipv4_network,
-    to_node_name,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import Pool
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _label_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
+from ....module_utils._names import MAX_NODE_NAME_LENGTH, is_label, parse_ipv4_network, to_node_name
+from ....module_utils._pools._model import Pool
+from ....module_utils._problem import Problem, show, show_hosts
+from .._model import Inventory
+from .._network import _network
+from .._values import _text_values
+from . import _label_checks
 
 VARIABLE = "cluster_pools"
 FIREWALL = "node_firewall_networks"

@@ -15,8 +15,8 @@ import dataclasses
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
+from ....module_utils._problem import Problem
+from .. import _record
 
 FILE = "etcd_replaced.txt"
 HEADING = (

@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
+from .. import _record
 
 FILE = "pool_tokens.txt"
 HEADING = "# Earlier tokens of these pools were replaced or deleted. Runs refuse an inventory that would make one valid again.\n"

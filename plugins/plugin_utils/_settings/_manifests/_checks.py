@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _scalars
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import MIB, KeyPath
+from ....module_utils._kubernetes import _manifests_plan
+from ....module_utils._problem import show
+from . import _scalars
+from ._model import MIB, KeyPath
 
 MAX_OBJECT_BYTES = 3 * MIB
 """An API server takes no larger request."""

@@ -11,14 +11,9 @@ import re
 from collections.abc import Generator, Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _scalars, _yaml
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import (
-    MAX_SOURCE_BYTES,
-    MIB,
-    Document,
-    ManifestReadError,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
+from .._values import _text_values
+from . import _scalars, _yaml
+from ._model import MAX_SOURCE_BYTES, MIB, Document, ManifestReadError
 
 _BYTE_ORDER_MARKS = {codecs.BOM_UTF8: "UTF-8", codecs.BOM_UTF16_LE: "UTF-16LE", codecs.BOM_UTF16_BE: "UTF-16BE"}
 # kubectl looks for the opening brace in the first 4096 bytes.

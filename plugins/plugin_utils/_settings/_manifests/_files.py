@@ -14,14 +14,9 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _documents
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import (
-    MAX_SOURCE_BYTES,
-    ManifestReadError,
-    ManifestSource,
-    ReadResult,
-)
+from ....module_utils._problem import strip_unprintable
+from . import _documents
+from ._model import MAX_SOURCE_BYTES, ManifestReadError, ManifestSource, ReadResult
 
 EXTENSIONS = (".json", ".yaml", ".yml")
 

@@ -11,9 +11,9 @@ import dataclasses
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import InputNames
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ....module_utils._problem import Problem
+from .._model import Inventory
+from ._model import InputNames
 
 NETWORK_VARIABLES = InputNames("addons_network_objects", "addons_network_text", "addons_network_files")
 CLOUD_VARIABLES = InputNames("addons_cloud_objects", "addons_cloud_text", "addons_cloud_files")
@@ -28,7 +28,7 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
         return [], []
 
     # Every playbook checks the inventory, but most inventories have no manifests.
-    from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _reader
+    from . import _reader
 
     problems: list[Problem] = []
     warnings: list[str] = []

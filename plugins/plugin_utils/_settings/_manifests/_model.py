@@ -11,7 +11,7 @@ from __future__ import annotations
 import dataclasses
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import MAX_SHOWN_PROBLEMS, Problem
+from ....module_utils._problem import MAX_SHOWN_PROBLEMS, Problem
 
 MIB = 2**20
 

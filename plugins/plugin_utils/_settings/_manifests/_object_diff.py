@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _diff
+from ....module_utils import _diff
 
 GAP = " ..."
 MAX_LINES = 200

@@ -15,24 +15,11 @@ from collections import deque
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import (
-    _checks,
-    _documents,
-    _files,
-    _scope,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import (
-    Document,
-    InputNames,
-    KeyPath,
-    Manifest,
-    ManifestReadError,
-    ManifestSource,
-    ReadResult,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
+from ....module_utils._kubernetes import _manifests_plan
+from ..._common._plain import to_plain
+from .._values import _text_values
+from . import _checks, _documents, _files, _scope
+from ._model import Document, InputNames, KeyPath, Manifest, ManifestReadError, ManifestSource, ReadResult
 
 _LOOKS_LIKE_PATH = re.compile(r"\s*[^\s{#]{0,999}(/|\.ya?ml|\.json)\S{0,999}\s*")
 

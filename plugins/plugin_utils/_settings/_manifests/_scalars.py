@@ -16,7 +16,7 @@ import re
 import struct
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import ManifestReadError
+from ._model import ManifestReadError
 
 STANDARD_TAG_PREFIX = "tag:yaml.org,2002:"
 QUOTE_REMEDY = "Put it in quotes"

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import Manifest
+from ....module_utils._kubernetes import _manifests_plan
+from ._model import Manifest
 
 _CLUSTER_GROUPS = (
     "admissionregistration.k8s.io",

@@ -14,18 +14,9 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _scalars
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests._model import (
-    MAX_SOURCE_BYTES,
-    MIB,
-    Document,
-    KeyPath,
-    ManifestReadError,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._text_values import (
-    MAX_DEPTH,
-    MAX_ITEMS,
-)
+from .._values._text_values import MAX_DEPTH, MAX_ITEMS
+from . import _scalars
+from ._model import MAX_SOURCE_BYTES, MIB, Document, KeyPath, ManifestReadError
 
 # go-yaml is a translation of libyaml. Without libyaml, PyYAML is ten times as slow, and refuses some tabs.
 _Parser: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)

@@ -14,13 +14,9 @@ import dataclasses
 import re
 from collections.abc import Callable, Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes._initial_defaults import (
-    DNS_PORT,
-    DNS_PORTS,
-    FORMER_DNS_PORT,
-)
+from ....module_utils._problem import Problem
+from .._model import Inventory
+from .._sizes._initial_defaults import DNS_PORT, DNS_PORTS, FORMER_DNS_PORT
 
 VARIABLE = "addons_coredns_port"
 COREFILE = "addons_corefile_template"

@@ -11,24 +11,15 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import CniConfiguration
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _flannel
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import (
-    MIN_IPV6_MTU,
-    NODE_SETTINGS,
-    SUBNET_FILE,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._tunnel_plan import OVERHEAD
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import KUBERNETES, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _ports
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network_plugin import (
-    Findings,
-    NetworkPlugin,
-    NodeSubnets,
-    VariableSelector,
-)
+from ....module_utils._host import _abilities
+from ....module_utils._host_observation import CniConfiguration
+from ....module_utils._kubernetes import _flannel
+from ....module_utils._node_network._model import MIN_IPV6_MTU, NODE_SETTINGS, SUBNET_FILE
+from ....module_utils._node_network._tunnel_plan import OVERHEAD
+from ....module_utils._problem import Problem, show, show_hosts
+from .._model import KUBERNETES, Inventory
+from . import _ports
+from ._network_plugin import Findings, NetworkPlugin, NodeSubnets, VariableSelector
 
 DUAL_STACK_BACKENDS = ("host-gw", "vxlan", "wireguard")
 

@@ -9,16 +9,11 @@ import ipaddress
 import re
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    Api,
-    Destination,
-    Host,
-    Isolation,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _flannel_plugin, _ports
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network_plugin import Findings
+from ....module_utils._problem import Problem, show
+from ..._common._facts._cluster_topology import Api, Destination, Host, Isolation
+from .._model import Inventory
+from . import _flannel_plugin, _ports
+from ._network_plugin import Findings
 
 VARIABLE = "cluster_isolation"
 ALLOWS = "cluster_isolation_allows"

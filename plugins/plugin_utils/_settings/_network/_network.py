@@ -12,16 +12,16 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import CNI_DIRECTORY
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import EXTRA, is_enabled
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import NONE, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _isolation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._flannel_plugin import Flannel
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network_plugin import NetworkPlugin
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes._initial_defaults import DNS_PORT
+from ....module_utils import _component_table
+from ....module_utils._artifacts._plan import CNI_DIRECTORY
+from ....module_utils._host import _abilities
+from ..._common._facts._cluster_topology import Network
+from .._addon_table import EXTRA, is_enabled
+from .._model import NONE, Inventory
+from .._sizes._initial_defaults import DNS_PORT
+from . import _isolation
+from ._flannel_plugin import Flannel
+from ._network_plugin import NetworkPlugin
 
 PODS_IPV6 = "cluster_pod_network_ipv6"
 SERVICES_IPV6 = "cluster_service_network_ipv6"

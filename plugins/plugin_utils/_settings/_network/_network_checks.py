@@ -9,28 +9,18 @@ import ipaddress
 import re
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
+from ....module_utils._names import (
     check_host_address,
     parse_ipv4_address,
     parse_ipv4_network,
     parse_ipv6_address,
     parse_ipv6_network,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
-    Effect,
-    Problem,
-    show,
-    show_name,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import format_scalar
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import NONE, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import (
-    PODS_IPV6,
-    SERVICES_IPV6,
-    get_plugin,
-    list_network_addons,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network_plugin import Findings
+from ....module_utils._problem import Effect, Problem, show, show_name
+from ..._common._formats._unit_arguments import format_scalar
+from .._model import NONE, Inventory
+from ._network import PODS_IPV6, SERVICES_IPV6, get_plugin, list_network_addons
+from ._network_plugin import Findings
 
 EXAMPLE_NETWORKS = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
 UNICAST = (ipaddress.IPv6Network("2000::/3"), ipaddress.IPv6Network("fc00::/7"))

@@ -24,9 +24,9 @@ import ipaddress
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import CniConfiguration
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ....module_utils._host_observation import CniConfiguration
+from ....module_utils._problem import Problem
+from .._model import Inventory
 
 Findings = Iterable[tuple[str, str]]
 """What is wrong, and the remedy."""

@@ -9,10 +9,10 @@ import dataclasses
 from collections.abc import Collection, Iterator, Sequence
 from urllib.parse import urlsplit
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Listener
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Api, Host
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _metrics_urls
+from ....module_utils import _component_table
+from ....module_utils._host_observation import Listener
+from ..._common._facts._cluster_topology import Api, Host
+from ..._common._formats import _metrics_urls
 
 ALL_ADDRESSES = "0.0.0.0"  # noqa: S104 - nothing is bound
 LOOPBACK = "127.0.0.1"

@@ -11,31 +11,18 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_network, to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem, show
-from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _cluster_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _label_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import KUBERNETES, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import (
-    _ineffective_settings,
-    _pasted_settings,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs._host_settings import (
-    API_SERVER,
-    CONTROLLERS,
-    KUBELET,
-    PROXY,
-    SCHEDULER,
-    Findings,
-    HostSettings,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream._validation import Mistake
+from ....module_utils import _duration, _go_flags
+from ....module_utils._names import parse_ipv4_network, to_node_name
+from ....module_utils._problem import Effect, Problem, show
+from ....module_utils._settings import merge
+from ..._common._formats._unit_arguments import format_flag_value
+from .. import _cluster_checks
+from .._hosts import _label_checks
+from .._model import KUBERNETES, Inventory
+from .._network import _network
+from .._upstream._validation import Mistake
+from . import _ineffective_settings, _pasted_settings
+from ._host_settings import API_SERVER, CONTROLLERS, KUBELET, PROXY, SCHEDULER, Findings, HostSettings
 
 # What the roles set. A test compares these with them.
 ADMISSION_PLUGINS = ("NodeRestriction", "DenyServiceExternalIPs", "EventRateLimit")

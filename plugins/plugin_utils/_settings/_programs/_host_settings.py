@@ -8,11 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-    format_scalar,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ..._common._formats._unit_arguments import format_flag_value, format_scalar
+from .._model import Inventory
 
 Findings = Iterator[tuple[str, str]]
 """What is wrong, and the remedy."""

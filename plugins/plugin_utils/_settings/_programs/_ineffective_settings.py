@@ -10,26 +10,14 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _cluster_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import NONE, Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network_plugin import NodeSubnets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import (
-    _partial_values,
-    _pasted_settings,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs._host_settings import (
-    API_SERVER,
-    KUBELET,
-    PROXY,
-    SCHEDULER,
-    Findings,
-    HostSettings,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _apis, _text_formats
+from ....module_utils._problem import Effect, Problem, show
+from ..._common._formats._unit_arguments import format_flag_value
+from .. import _cluster_checks
+from .._model import NONE, Inventory
+from .._network._network_plugin import NodeSubnets
+from .._upstream import _apis, _text_formats
+from . import _partial_values, _pasted_settings
+from ._host_settings import API_SERVER, KUBELET, PROXY, SCHEDULER, Findings, HostSettings
 
 # With a configuration file, kube-proxy reads only these flags.
 PROXY_READS = re.compile(r"config|hostname-override|v|vmodule|log.*|master|cleanup|init-only")

@@ -20,8 +20,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import format_scalar
+from ....module_utils import _duration, _go_flags
+from ..._common._formats._unit_arguments import format_scalar
 
 GRACE_PERIODS = {"shutdownGracePeriod": "30s", "shutdownGracePeriodCriticalPods": "10s"}
 """unattended-upgrades limits the delay of a shutdown to 30 s, and kubelet turns the feature off if it cannot get the whole period."""

@@ -13,12 +13,10 @@ import datetime
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs._host_settings import CONTROLLERS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _trusted_cas, _value_types
+from ..._common._formats._unit_arguments import format_flag_value
+from .._model import Inventory
+from .._values import _trusted_cas, _value_types
+from ._host_settings import CONTROLLERS
 
 RESOURCES = tuple(name for name, spec in _value_types.STRUCTURES.items() if spec is _value_types.RESOURCES)
 EXEMPT_NAMESPACES = "masters_pod_security_exempt_namespaces"

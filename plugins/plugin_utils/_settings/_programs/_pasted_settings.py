@@ -11,20 +11,9 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    parse_ipv4_address,
-    parse_ipv4_network,
-    to_node_name,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs._host_settings import (
-    API_SERVER,
-    CONTROLLERS,
-    KUBELET,
-    SCHEDULER,
-    Findings,
-    HostSettings,
-)
+from ....module_utils._names import parse_ipv4_address, parse_ipv4_network, to_node_name
+from ....module_utils._problem import show
+from ._host_settings import API_SERVER, CONTROLLERS, KUBELET, SCHEDULER, Findings, HostSettings
 
 KUBELET_CONFIG = "workers_kubelet_config"
 PROXY_CONFIG = "workers_kube_proxy_config"

@@ -9,8 +9,8 @@ template would hide which variables it reads, and so be rendered again for each 
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Sandbox
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ..._common._facts._cluster_topology import Sandbox
+from .._model import Inventory
 
 SETTING = "cluster_unit_sandbox"
 

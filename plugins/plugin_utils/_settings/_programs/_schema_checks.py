@@ -9,27 +9,15 @@ import dataclasses
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem, format_warnings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import (
-    _flag_checks,
-    _node_protection,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import (
-    _config_files,
-    _partial_settings,
-    _schema,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream._validation import (
-    Mistake,
-    Validator,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial, _version_checks
+from ....module_utils import _version
+from ....module_utils._problem import Effect, Problem, format_warnings
+from ..._common._formats._unit_arguments import format_flag_value
+from .._model import Inventory
+from .._network import _network
+from .._upstream import _config_files, _partial_settings, _schema
+from .._upstream._validation import Mistake, Validator
+from .._versions import _trial, _version_checks
+from . import _flag_checks, _node_protection
 
 
 def _list_node_variables() -> Iterator[str]:

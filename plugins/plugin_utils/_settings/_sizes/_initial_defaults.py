@@ -18,9 +18,9 @@ import dataclasses
 import json
 import re
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import parse_ipv4_network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._record import RecordError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _size_table
+from ....module_utils._names import parse_ipv4_network
+from .._record import RecordError
+from . import _size_table
 
 FILE = "scale.json"
 

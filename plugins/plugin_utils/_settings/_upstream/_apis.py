@@ -14,7 +14,7 @@ import json
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ....module_utils import _version
 
 DIRECTORY = Path(__file__).parent / "apis"
 

@@ -12,8 +12,8 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _authentication_rules
+from ....module_utils import _duration
+from . import _authentication_rules
 
 AUDIT_POLICY = "audit-policy"
 AUTHENTICATION = "authentication"

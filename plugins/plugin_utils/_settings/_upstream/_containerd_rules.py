@@ -11,7 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
+from ....module_utils._problem import show_name
 
 VARIABLE = "container_runtime_config"
 SERVER = "io.containerd.grpc.v1.cri"

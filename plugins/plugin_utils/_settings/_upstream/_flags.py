@@ -12,11 +12,9 @@ import difflib
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _schema
+from ....module_utils import _go_flags
+from ..._common._formats._unit_arguments import format_flag_value
+from . import _schema
 
 # Experimental flags that became feature gates.
 FEATURE_GATES = {

@@ -9,10 +9,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
+from ....module_utils import _duration, _go_flags
+from ..._common._formats._unit_arguments import format_flag_value
 
 Findings = Iterator[tuple[str, str]]
 """What is wrong, and the remedy."""

@@ -9,17 +9,12 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, show_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import (
-    _kubelet_rules,
-    _text_formats,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream._validation import Mistake
+from ....module_utils import _duration, _go_flags
+from ....module_utils._problem import Effect, show_name
+from ....module_utils._settings import merge
+from ..._common._formats._unit_arguments import format_flag_value
+from . import _kubelet_rules, _text_formats
+from ._validation import Mistake
 
 CONFIG = "workers_kubelet_config"
 FLAGS = "workers_kubelet_flags"

@@ -13,10 +13,8 @@ import functools
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _schema, _text_formats
+from ..._common._formats._unit_arguments import format_flag_value
+from . import _schema, _text_formats
 
 LIST = "list"  # is split at commas
 REPEATED = "repeated"

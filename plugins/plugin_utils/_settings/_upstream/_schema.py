@@ -15,7 +15,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
+from ....module_utils import _version
 
 DIRECTORY = Path(__file__).parent / "schemas"
 

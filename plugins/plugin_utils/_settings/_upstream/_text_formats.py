@@ -12,7 +12,7 @@ import dataclasses
 import re
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration
+from ....module_utils import _duration
 
 _NUMBER = r"(\d+\.?\d*|\.\d+)"
 _QUANTITY = rf"\+?{_NUMBER}([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?"

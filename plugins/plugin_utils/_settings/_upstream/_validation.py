@@ -16,15 +16,9 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import (
-    _config_files,
-    _repeated_flags,
-    _schema,
-    _text_formats,
-    _types,
-)
+from ....module_utils import _go_flags
+from ....module_utils._problem import Effect, show_name
+from . import _config_files, _repeated_flags, _schema, _text_formats, _types
 
 # With an unknown key in another file, its program does not start.
 IGNORE_UNKNOWN_KEYS = ("kubelet", "kube-proxy", _config_files.AUDIT_POLICY, _config_files.EVENT_RATE_LIMIT)

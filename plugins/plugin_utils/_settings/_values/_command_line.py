@@ -10,9 +10,9 @@ import shlex
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _repeated_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
+from ....module_utils._problem import show_name
+from .._upstream import _repeated_flags
+from . import _text_values
 
 _NAME = re.compile(r"-{0,2}([A-Za-z][\w.-]*)")
 

@@ -12,8 +12,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _schema, _types
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
+from .._upstream import _schema, _types
+from . import _text_values
 
 # Quantities that a schema calls a string, and that need no unit.
 COUNTS = ("cpu", "pid")

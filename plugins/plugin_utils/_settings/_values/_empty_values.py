@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
+from ....module_utils._problem import show
 
 REFUSED = "An empty value is refused"
 REFUSED_UNLESS_LITERAL = "An empty value from an expression or from C(-e) is refused."

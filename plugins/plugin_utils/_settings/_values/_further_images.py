@@ -12,8 +12,8 @@ import hashlib
 import re
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from .._addon_table import BUILT_IN
+from .._model import Inventory
 
 REFERENCE = re.compile(
     r"(?P<name>([A-Za-z0-9][A-Za-z0-9.-]*(:\d+)?/)?[a-z0-9][a-z0-9._-]*(/[a-z0-9][a-z0-9._-]*)*)"

@@ -11,12 +11,9 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._text_values import (
-    NotationError,
-    as_list,
-)
+from ....module_utils import _pem
+from ..._common._formats import _x509
+from ._text_values import NotationError, as_list
 
 VARIABLE = "node_trusted_cas"
 EXAMPLE = """["{{ lookup('ansible.builtin.file', inventory_dir ~ '/company-ca.crt') }}"]"""

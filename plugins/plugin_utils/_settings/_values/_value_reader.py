@@ -30,11 +30,11 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import BOOLEANS, boolean
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_closest_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._empty_values import Spec, is_empty
+from ....module_utils._names import find_closest_name
+from ....module_utils._problem import Problem, show, show_name
+from ..._common._plain import to_plain
+from . import _text_values
+from ._empty_values import Spec, is_empty
 
 TYPE_NAMES = {
     "str": "text",

@@ -14,15 +14,9 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ARCHITECTURES
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import (
-    _command_line,
-    _config_notations,
-    _text_values,
-    _trusted_cas,
-    _variable_rules,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._empty_values import Spec
+from ....module_utils._artifacts._plan import ARCHITECTURES
+from . import _command_line, _config_notations, _text_values, _trusted_cas, _variable_rules
+from ._empty_values import Spec
 
 # The programs that get these settings refuse 800.0 for a whole number. Kubernetes accepts it in its configuration
 # files.

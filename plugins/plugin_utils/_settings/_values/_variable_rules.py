@@ -13,18 +13,12 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Callable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._timer_plan import is_calendar
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import (
-    is_domain,
-    is_path,
-    parse_ipv4_address,
-    parse_ipv4_network,
-    parse_ipv6_network,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model as _pki_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _further_images, _window_end
+from ....module_utils import _duration, _version
+from ....module_utils._components._timer_plan import is_calendar
+from ....module_utils._names import is_domain, is_path, parse_ipv4_address, parse_ipv4_network, parse_ipv6_network
+from ....module_utils._pki import _model as _pki_model
+from ....module_utils._problem import show
+from . import _further_images, _window_end
 
 # Variables with a path on hosts. Other paths are derived from it, and systemd units contain it without quotes.
 HOST_PATHS = (

@@ -15,16 +15,10 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_within_edits
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import (
-    _empty_values,
-    _text_values,
-    _value_reader,
-    _value_types,
-    _variable_rules,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._value_reader import VariableError
+from ....module_utils._names import find_within_edits
+from ....module_utils._problem import Problem, show
+from . import _empty_values, _text_values, _value_reader, _value_types, _variable_rules
+from ._value_reader import VariableError
 
 # Variables that the collection sets during a run. This includes facts, which Ansible also makes variables by default.
 RUNTIME_NAMES = ("cluster_topology", "*_plan", "pki_authorities")

@@ -13,14 +13,11 @@ import operator
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import index_by_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _pool_settings,
-)
+from ....module_utils._names import index_by_node_name
+from ....module_utils._pools._model import POOL
+from ..._common import _ansible
+from ..._common._facts import _cluster_topology
+from . import _expressions, _pool_settings
 
 CAUTION: Mapping[str, Callable[[Any], int]] = {
     "upgrade_drain": bool,

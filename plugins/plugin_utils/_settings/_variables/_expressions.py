@@ -13,16 +13,12 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _jinja
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _variables
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _references,
-    _role_files,
-    _visible_roles,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._templates import ROLES
+from ..._common import _ansible
+from ..._common._formats import _jinja
+from ..._common._plain import to_plain
+from .._values import _variables
+from . import _references, _role_files, _visible_roles
+from ._templates import ROLES
 
 # Each version of Ansible has another kind of value for omit. This one is the same in all.
 OMIT = "__quorate_omit__"

@@ -15,23 +15,15 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _pool_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import (
-    _empty_values,
-    _text_values,
-    _variables,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _value_checks,
-    _visible_roles,
-)
+from ....module_utils import _component_table
+from ....module_utils._problem import Problem, show
+from ..._common import _ansible
+from ..._common._plain import to_plain
+from .._hosts import _pool_checks
+from .._model import Inventory
+from .._network import _network
+from .._values import _empty_values, _text_values, _variables
+from . import _expressions, _value_checks, _visible_roles
 
 MACHINE_VARIABLE = re.compile(
     rf"(artifacts|container_runtime|load_balancer|log_shipper|node|workers|{'|'.join(_network.PLUGINS)})_\w+"

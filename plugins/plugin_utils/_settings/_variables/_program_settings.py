@@ -9,14 +9,12 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _duration
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _text_formats
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _empty_values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ....module_utils import _duration
+from ....module_utils._problem import show
+from ..._common._formats._unit_arguments import format_flag_value
+from .._upstream import _text_formats
+from .._values import _empty_values
+from . import _expressions
 
 Findings = Iterator[tuple[str, str]]
 """What is wrong, and the remedy."""

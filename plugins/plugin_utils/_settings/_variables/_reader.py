@@ -13,26 +13,13 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _other_tools, _partial_answers
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import (
-    _empty_values,
-    _text_values,
-    _value_types,
-    _variables,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _expressions,
-    _references,
-    _scopes,
-    _shadowing_facts,
-    _ungathered_facts,
-    _value_checks,
-    _visible_roles,
-)
+from ....module_utils._problem import Problem, show, show_hosts
+from ..._common import _ansible
+from ..._common._plain import to_plain
+from .._hosts import _other_tools, _partial_answers
+from .._model import Inventory
+from .._values import _empty_values, _text_values, _value_types, _variables
+from . import _expressions, _references, _scopes, _shadowing_facts, _ungathered_facts, _value_checks, _visible_roles
 
 CLUSTER_PREFIX = "cluster_"  # variables of this prefix have one value for the whole cluster
 CONTROL_NODE = "localhost"  # it has the variables of the group all

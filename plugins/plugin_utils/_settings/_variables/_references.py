@@ -18,7 +18,7 @@ from typing import Any
 import jinja2
 from jinja2 import filters, nodes, tests
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _jinja
+from ..._common._formats import _jinja
 
 WITHOUT_EXPRESSIONS = frozenset({"ansible_facts", "cluster_topology", "groups", "hostvars", "vars"})
 """They are large, and Ansible evaluates nothing in them with the variables of the task."""

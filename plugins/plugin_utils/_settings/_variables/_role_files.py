@@ -11,7 +11,7 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._templates import ROLES
+from ._templates import ROLES
 
 DEFAULTS = "defaults/main.yml"
 INTERNAL = "vars/**/*.yml"

@@ -10,8 +10,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
+from ....module_utils._problem import Effect, Problem, show_hosts
+from .._model import Inventory
 
 CONTROL_NODE = "the control node"
 MASTERS = "masters"

@@ -18,8 +18,8 @@ from typing import Any
 
 import jinja2
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ....module_utils._problem import Problem, show
+from ..._common import _ansible
 
 COLLECTION = Path(__file__).resolve().parents[4]
 

@@ -18,7 +18,7 @@ from typing import Any
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _local
+from ..._common import _ansible, _local
 
 PRIVATE_KEY = "PRIVATE KEY-----"
 

@@ -12,10 +12,10 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_within_edits
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _group_checks
+from ....module_utils._names import find_within_edits
+from ....module_utils._problem import Problem, show_hosts
+from ..._common import _ansible
+from .._hosts import _group_checks
 
 VARS_DIRECTORIES = ("group_vars", "host_vars")
 # Endings of a file that was meant to be read. Other endings, such as .bak and .example, mark a copy.

@@ -17,9 +17,9 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import GROUPS
+from ....module_utils._problem import Problem, show
+from ..._common import _ansible, _local
+from .._model import GROUPS
 
 # Ansible does not look for hosts in the first three. The playbooks write the others.
 NO_SOURCES = ("group_vars", "host_vars", "vars_plugins", "pki", "snapshots", "monitoring", "status")

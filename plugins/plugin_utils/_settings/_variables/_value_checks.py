@@ -11,17 +11,14 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan as _artifacts_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Effect, Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import (
-    _bundle_contents,
-    _container_runtime,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _containerd_rules
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._variables import DeclaredVariables
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _program_settings
+from ....module_utils import _component_table
+from ....module_utils._artifacts import _plan as _artifacts_plan
+from ....module_utils._problem import Effect, Problem, show
+from ..._common._formats import _bundle_contents, _container_runtime
+from .._network import _network
+from .._upstream import _containerd_rules
+from .._values._variables import DeclaredVariables
+from . import _program_settings
 
 TEMPLATE_SUFFIX = "_template"
 UNIT_TEMPLATES = "node_unit_templates"

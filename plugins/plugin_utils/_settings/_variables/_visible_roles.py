@@ -12,11 +12,7 @@ import functools
 import re
 from collections.abc import Collection
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
-    _references,
-    _role_files,
-    _templates,
-)
+from . import _references, _role_files, _templates
 
 # Roles read these variables only from the topology.
 IN_TOPOLOGY = re.compile(

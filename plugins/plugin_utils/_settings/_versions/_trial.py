@@ -13,16 +13,8 @@ import dataclasses
 import re
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import (
-    COMPLETED,
-    FILE,
-    KUBERNETES,
-    ROLLED_BACK,
-    RUNNING,
-    TRIAL,
-    parse_minor,
-)
+from ....module_utils import _version
+from ._versions import COMPLETED, FILE, KUBERNETES, ROLLED_BACK, RUNNING, TRIAL, parse_minor
 
 VARIABLE = "upgrade_trial"
 COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")

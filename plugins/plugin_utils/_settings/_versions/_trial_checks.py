@@ -11,24 +11,14 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import (
-    format_flag_value,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _schema
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import (
-    _trial,
-    _version_checks,
-    _versions,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._trial import VARIABLE
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import (
-    FILE,
-    KUBERNETES,
-    parse_minor,
-)
+from ....module_utils import _go_flags, _version
+from ....module_utils._problem import Problem, show_name
+from ..._common._formats._unit_arguments import format_flag_value
+from .._model import Inventory
+from .._upstream import _schema
+from . import _trial, _version_checks, _versions
+from ._trial import VARIABLE
+from ._versions import FILE, KUBERNETES, parse_minor
 
 EMULATION_FLAGS = (
     "emulated-version",

@@ -11,12 +11,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_closest_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _flags as _etcd_flags
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
+from ....module_utils import _component_table, _version
+from ....module_utils._names import find_closest_name
+from ....module_utils._problem import Problem, show
+from .._model import Inventory
+from .._upstream import _flags as _etcd_flags
+from . import _versions
 
 ACCEPTED = "cluster_accept_unsupported"
 TITLES = {"kubernetes": "Kubernetes", "etcd": "etcd"}

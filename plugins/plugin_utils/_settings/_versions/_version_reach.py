@@ -11,11 +11,11 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _addon_table
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
+from ....module_utils._problem import Problem, show_hosts
+from ..._common._facts._cluster_topology import Topology
+from .. import _addon_table
+from .._model import Inventory
+from . import _versions
 
 GAPS = "version_gaps"
 """The file of the run that has the gaps for its summary."""

@@ -15,9 +15,9 @@ import itertools
 import re
 from collections.abc import Collection, Iterable, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_within_edits
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
+from ....module_utils import _component_table, _version
+from ....module_utils._names import find_within_edits
+from .. import _record
 
 FILE = "cluster_versions.txt"
 HEADING = (

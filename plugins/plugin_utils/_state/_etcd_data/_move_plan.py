@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _quorum
+from ....module_utils._etcd import _quorum
 
 
 def needs_restore(members: Collection[str], *, moved: Collection[str], has_quorum: bool) -> bool:

@@ -10,8 +10,8 @@ import re
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._log_end import Position
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
+from ....module_utils._etcd._log_end import Position
+from ....module_utils._problem import show_hosts, to_one_line
 
 OPTION = "-e restore_from=members"
 CHOICE = "run restore with -e restore_from=members -e restore_members=HOST"

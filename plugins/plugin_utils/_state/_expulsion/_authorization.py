@@ -10,9 +10,9 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
+from ....module_utils import _component_table
+from ....module_utils._names import to_node_name
+from ..._settings._hosts import _expulsion
 
 PATH = "/etc/kubernetes/kube-apiserver/authorization.yaml"
 

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import UPLOAD_KIND
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._exposure import ExposedSecrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts._expulsion import FILE
+from ....module_utils import _component_table
+from ....module_utils._etcd._snapshot_plan import UPLOAD_KIND
+from ....module_utils._kubernetes._exposure import ExposedSecrets
+from ..._settings._hosts._expulsion import FILE
 
 
 def list_secrets_to_rotate(kinds: Collection[str], exposed: ExposedSecrets) -> list[str]:

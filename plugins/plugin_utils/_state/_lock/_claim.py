@@ -17,8 +17,8 @@ import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Literal
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files, _history_files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
+from ....module_utils._host import _files, _history_files
+from ....module_utils._problem import to_one_line
 
 DIRECTORY = "/run/quorate-lock"
 RECORDS = _files.STATE_DIRECTORY + "/records.json"

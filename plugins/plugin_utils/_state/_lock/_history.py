@@ -8,15 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._observation_shape import (
-    TEXT,
-    expect_fields,
-    expect_list,
-    expect_mapping,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
+from ....module_utils._problem import show_hosts, to_one_line
+from ..._common._facts._observation_shape import TEXT, expect_fields, expect_list, expect_mapping
+from ..._common._run_files import _journal
+from . import _claim
 
 RUNNING = "running"
 FINISHED = "finished"

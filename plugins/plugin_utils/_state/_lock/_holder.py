@@ -12,9 +12,9 @@ import socket
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _git
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _run_lock
+from ..._common import _ansible, _git
+from ..._common._facts import _cluster_topology
+from . import _run_lock
 
 USER_VARIABLES = ("GITLAB_USER_LOGIN", "GITHUB_ACTOR", "SUDO_USER")
 """Variables of the environment that name the person behind a shared account."""

@@ -17,8 +17,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
+from ..._common._run_files import _journal, _run_folder
+from . import _claim
 
 
 @dataclasses.dataclass(frozen=True)

@@ -18,14 +18,9 @@ import time
 from collections.abc import Callable, Iterator
 from typing import IO
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import (
-    _claim,
-    _history,
-    _lock_directory,
-    _run_lock,
-)
+from ..._common import _ansible
+from ..._common._run_files import _journal
+from . import _claim, _history, _lock_directory, _run_lock
 
 POLL_SECONDS = 0.05
 PROCESS_POLL_SECONDS = 0.5

@@ -19,7 +19,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git
+from ..._common import _git
 
 NAME = ".quorate-run"
 PROC = Path("/proc")

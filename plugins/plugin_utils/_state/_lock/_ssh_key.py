@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
+from ..._common import _ansible
 
 with contextlib.suppress(ImportError):  # _x509.py reports it.
     from cryptography.hazmat.primitives import serialization

@@ -16,8 +16,8 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim, _run_lock
+from ..._common._run_files import _run_folder
+from . import _claim, _run_lock
 
 DEADLINE_FILE = "lock_deadline"
 

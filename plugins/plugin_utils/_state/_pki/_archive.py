@@ -17,10 +17,10 @@ import re
 import tarfile
 from collections.abc import Iterable, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _generations
+from ....module_utils import _timestamp
+from ..._common import _local
+from ..._common._formats import _vault
+from . import _authority, _generations
 
 NAME_PATTERN = re.compile(rf"{_timestamp.PATTERN}\.pki\.vault")
 

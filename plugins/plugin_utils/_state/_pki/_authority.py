@@ -20,10 +20,10 @@ import os
 from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _external_signer, _plan
+from ....module_utils._pki import _model
+from ..._common import _git, _local
+from ..._common._formats import _vault, _x509
+from . import _external_signer, _plan
 
 if TYPE_CHECKING:
     from cryptography import x509

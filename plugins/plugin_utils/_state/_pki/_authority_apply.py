@@ -20,11 +20,11 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _key_encryption, _vault, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _plan, _snapshot_keys
+from ....module_utils._pki import _model
+from ....module_utils._problem import show_hosts
+from ..._common import _local
+from ..._common._formats import _key_encryption, _vault, _x509
+from . import _authority, _plan, _snapshot_keys
 
 if TYPE_CHECKING:
     from cryptography import x509

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _value_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ....module_utils._problem import Problem
+from ..._settings._variables import _value_checks
+from . import _authority
 
 
 def list_passphrases(settings: _value_checks.InventorySettings) -> list[str]:

@@ -11,7 +11,7 @@ import subprocess
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ..._common._formats import _x509
 
 if TYPE_CHECKING:
     from cryptography import x509

@@ -12,12 +12,12 @@ import urllib.parse
 from collections.abc import Mapping
 from typing import Any, Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _kubeconfig, _owner
+from ....module_utils._host_observation import Observation
+from ..._common import _ansible, _git, _local
+from ..._common._facts import _cluster_topology
+from ..._common._facts._cluster_topology import Topology
+from ..._common._formats import _x509
+from . import _authority, _kubeconfig, _owner
 
 
 def identify_cluster(variables: Mapping[str, Any]) -> Optional[_owner.DirectoryOwner]:

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Certificate
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ....module_utils._host_observation import Certificate
+from ....module_utils._pki import _model
+from ....module_utils._problem import show_hosts
+from ..._common._formats import _x509
+from . import _authority
 
 
 def refuse(store: _authority.AuthorityStore, hosts: Mapping[str, Mapping[str, Certificate]]) -> None:

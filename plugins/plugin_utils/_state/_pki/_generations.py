@@ -21,9 +21,9 @@ import json
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _rotation
+from ....module_utils._pki import _model
+from ..._common._formats import _vault, _x509
+from . import _authority, _rotation
 
 Files = Mapping[str, bytes]
 """The content of the files of pki, by their names in it."""

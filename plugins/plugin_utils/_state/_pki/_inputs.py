@@ -8,8 +8,8 @@ from __future__ import annotations
 import itertools
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
+from ....module_utils._components import _model
+from ....module_utils._host_observation import Observation
 
 MAX_COMBINATIONS = 4096
 """Enough for all combinations of 12 files. A compromised host could list thousands."""

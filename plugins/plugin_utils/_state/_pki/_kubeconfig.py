@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Any, Optional
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _plan
+from ..._common._formats import _x509
+from . import _plan
 
 if TYPE_CHECKING:
     from cryptography import x509

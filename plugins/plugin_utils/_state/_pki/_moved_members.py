@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ....module_utils._host_observation import Observation
+from ..._common._facts._cluster_topology import Topology
+from ..._common._formats import _x509
 
 PEER_CERTIFICATE = "/etc/etcd/pki/peer.crt"
 

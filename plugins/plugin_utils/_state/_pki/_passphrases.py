@@ -13,9 +13,9 @@ import hashlib
 import secrets
 from collections.abc import Callable, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault, _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive, _authority
+from ..._common import _local
+from ..._common._formats import _vault, _x509
+from . import _archive, _authority
 
 HASH_ROUNDS = 10_000
 """As many as ansible-vault has, so a hash reveals no more than a file that the passphrase has encrypted."""

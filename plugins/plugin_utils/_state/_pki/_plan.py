@@ -12,7 +12,7 @@ import dataclasses
 import time
 from typing import Optional
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import (
+from ....module_utils._pki._model import (
     AS_LONG_AS_CA,
     CERTIFICATE_MODE,
     KEY_MODE,
@@ -20,7 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model imp
     CertificateError,
     TrustBundle,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._x509 import CertificateContent
+from ..._common._formats._x509 import CertificateContent
 
 DAY = 86400.0
 

@@ -12,13 +12,13 @@ import json
 from collections.abc import Mapping
 from typing import TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import is_label
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Pool
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ....module_utils._host_observation import Observation
+from ....module_utils._names import is_label
+from ....module_utils._pki._model import POOLS
+from ..._common import _local
+from ..._common._facts._cluster_topology import Pool
+from ..._common._formats import _x509
+from . import _authority
 
 RECORD = "/etc/kubernetes/pool-approver/pools.json"
 

@@ -32,15 +32,11 @@ from collections.abc import Callable, Collection
 from functools import partial
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _authority_apply,
-    _pool_secrets,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._authority import (
+from ....module_utils._pki import _model
+from ..._common import _local
+from ..._common._formats import _x509
+from . import _authority, _authority_apply, _pool_secrets
+from ._authority import (
     CERTIFICATE,
     FORMER,
     FORMER_ENCRYPTION_KEYS,
@@ -59,7 +55,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._au
     TOKEN_KEY,
     TRUSTED,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._authority_apply import AuthorityStep
+from ._authority_apply import AuthorityStep
 
 if TYPE_CHECKING:
     from cryptography import x509

@@ -12,15 +12,10 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Certificate, Observation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _host_files,
-    _inputs,
-    _pool_secrets,
-)
+from ....module_utils._host_observation import Certificate, Observation
+from ..._common._facts._cluster_topology import Topology
+from ..._common._formats import _x509
+from . import _authority, _host_files, _inputs, _pool_secrets
 
 
 def find_outdated_hosts(

@@ -20,17 +20,12 @@ import itertools
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host_observation import Observation
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _host_files,
-    _inputs,
-    _rotation,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._authority_apply import AuthorityStep
+from ....module_utils._host_observation import Observation
+from ....module_utils._problem import show_hosts
+from ..._common._facts._cluster_topology import Topology
+from ..._common._formats import _x509
+from . import _authority, _host_files, _inputs, _rotation
+from ._authority_apply import AuthorityStep
 
 if TYPE_CHECKING:
     from cryptography import x509

@@ -15,10 +15,10 @@ import time
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ....module_utils import _timestamp
+from ..._common import _local
+from ..._common._formats import _vault
+from . import _authority
 
 KEY_BYTES = 32
 LINE = re.compile(rf"{_timestamp.PATTERN} [0-9a-f]{{64}} [0-9a-f]{{64}}")

@@ -13,9 +13,9 @@ import os
 import shutil
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ....module_utils._host import _files
+from ..._common import _git, _local
+from . import _authority
 
 SUFFIX = ".importing"
 

@@ -10,9 +10,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _awx
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _cluster_topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ..._common import _awx
+from ..._common._facts import _cluster_topology
+from . import _authority
 
 
 def refuse(directory: str, variables: Mapping[str, Any], *, allowed: bool) -> None:

@@ -12,9 +12,9 @@ import re
 from collections.abc import Mapping
 from typing import TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import strip_unprintable
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _setting_digests
+from ....module_utils._problem import strip_unprintable
+from ..._common import _git
+from . import _setting_digests
 
 OPTION = "cluster_allow_outdated_checkout"
 KEPT_COMMITS = 200

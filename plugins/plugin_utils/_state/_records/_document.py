@@ -17,7 +17,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any, NotRequired, TypedDict
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _access, _applied, _revision
+from . import _access, _applied, _revision
 
 
 class RotationStatus(TypedDict):

@@ -11,20 +11,14 @@ import json
 import os
 from collections.abc import Callable, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import (
-    _addresses,
-    _expulsion,
-    _maintenance,
-    _replacement,
-    _tokens,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _run_lock
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins, _revision
+from ....module_utils._artifacts._plan import ArtifactError
+from ....module_utils._timestamp import format_timestamp
+from ..._common import _local
+from ..._settings import _record
+from ..._settings._hosts import _addresses, _expulsion, _maintenance, _replacement, _tokens
+from ..._settings._versions import _versions
+from .._lock import _run_lock
+from . import _pins, _revision
 
 PARSERS: Mapping[str, Callable[[str], object]] = {
     _revision.PINS: lambda text: _pins.parse_lock(text, _revision.PINS),

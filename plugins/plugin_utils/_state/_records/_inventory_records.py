@@ -12,19 +12,14 @@ import dataclasses
 import time
 from collections.abc import Iterable, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import (
-    _addresses,
-    _expulsion,
-    _maintenance,
-    _replacement,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _pins
+from ....module_utils._artifacts._plan import ArtifactError
+from ....module_utils._names import to_node_name
+from ....module_utils._problem import Problem
+from ..._common import _local
+from ..._settings import _record
+from ..._settings._hosts import _addresses, _expulsion, _maintenance, _replacement
+from ..._settings._model import Inventory
+from . import _files, _pins
 
 # Time of a replacement that will be made in this run.
 IN_THIS_RUN = "now"

@@ -14,11 +14,11 @@ import dataclasses
 import hmac
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _applied, _document
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _host_report, _pki_summary
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Finding, Kind
+from ..._common._run_files import _run_folder
+from .._pki import _authority, _rotation
+from .._witness import _host_report, _pki_summary
+from .._witness._finding import Finding, Kind
+from . import _applied, _document
 
 
 @dataclasses.dataclass

@@ -16,7 +16,7 @@ import re
 import shlex
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import Artifact, ArtifactError
+from ....module_utils._artifacts._plan import Artifact, ArtifactError
 
 _SHA256 = re.compile(r"[0-9a-f]{64}\Z")
 GITHUB_RELEASE_URL = re.compile(

@@ -15,14 +15,8 @@ import re
 from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import (
-    _addresses,
-    _expulsion,
-    _maintenance,
-    _replacement,
-    _tokens,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
+from ..._settings._hosts import _addresses, _expulsion, _maintenance, _replacement, _tokens
+from ..._settings._versions import _versions
 
 PINS = "artifacts.lock.txt"
 

@@ -10,15 +10,15 @@ import os
 from collections.abc import Collection
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _abilities
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record, _topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _flag_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
+from ....module_utils._host import _abilities
+from ....module_utils._problem import Problem
+from ..._common import _local
+from ..._common._facts._cluster_topology import Topology
+from ..._settings import _record, _topology
+from ..._settings._model import Inventory
+from ..._settings._programs import _flag_checks
+from ..._settings._sizes import _initial_defaults
+from .._pki import _authority
 
 POD_NETWORK = "cluster_pod_network"
 

@@ -15,8 +15,8 @@ from collections.abc import Iterator
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._redaction import is_secret_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
+from ....module_utils._redaction import is_secret_name
+from ..._common import _local
 
 PATTERNS = ("*.yml", "*.yaml", "*.ini", "hosts", "hosts.json", "group_vars/**", "host_vars/**")
 SEPARATOR = ": "

@@ -8,15 +8,15 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _trial, _versions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import FILE, KUBERNETES
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _memory, _revision
+from ....module_utils import _version
+from ....module_utils._problem import Problem, show
+from ..._common import _local
+from ..._common._facts._cluster_topology import Topology
+from ..._settings import _record
+from ..._settings._model import Inventory
+from ..._settings._versions import _trial, _versions
+from ..._settings._versions._versions import FILE, KUBERNETES
+from . import _files, _memory, _revision
 
 CLUSTER_VERSION = "cluster_version"
 UPGRADE_ONLY = "upgrade_only"

@@ -16,11 +16,11 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _files
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _options, _rclone
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._rclone import StorageError, Unavailable
+from ....module_utils._host import _files
+from ....module_utils._problem import Problem, to_one_line
+from ..._common import _local
+from . import _options, _rclone
+from ._rclone import StorageError, Unavailable
 
 __all__ = ["BackupStorage", "StorageError", "Unavailable"]
 

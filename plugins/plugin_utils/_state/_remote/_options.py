@@ -16,9 +16,9 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import find_closest_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import format_scalar
+from ....module_utils._names import find_closest_name
+from ....module_utils._problem import Problem, show_name
+from ..._common._formats._unit_arguments import format_scalar
 
 with contextlib.suppress(ImportError):  # _x509.py reports it.
     from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes

@@ -13,7 +13,7 @@ import subprocess
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _options
+from . import _options
 
 MIN_VERSION = (1, 57)
 """The first version with SHA-256."""

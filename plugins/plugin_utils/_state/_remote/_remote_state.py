@@ -9,23 +9,14 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import (
-    Remote,
-    Topology,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive, _authority, _ca_check
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import (
-    _client,
-    _options,
-    _snapshots,
-    _state,
-    _uploads,
-)
+from ....module_utils._problem import Problem
+from ..._common import _local
+from ..._common._facts._cluster_topology import Remote, Topology
+from ..._common._plain import to_plain
+from ..._settings._model import Inventory
+from ..._settings._variables import _reader
+from .._pki import _archive, _authority, _ca_check
+from . import _client, _options, _snapshots, _state, _uploads
 
 MAX_MISDATED = 3
 IGNORED = (

@@ -15,9 +15,9 @@ import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._snapshot_keys import SnapshotKeys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client
+from ....module_utils import _timestamp
+from .._pki._snapshot_keys import SnapshotKeys
+from . import _client
 
 DIRECTORY = "snapshots"
 TAG_LENGTH = 32

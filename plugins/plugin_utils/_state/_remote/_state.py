@@ -20,28 +20,16 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict, cast
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _recovery_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _archive,
-    _authority,
-    _passphrases,
-    _snapshot_keys,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files as _records
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _revision
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _state_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._client import StorageError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._state_plan import (
-    PARTS,
-    PKI,
-    Archive,
-    Files,
-    History,
-    Seal,
-)
+from ....module_utils import _timestamp
+from ..._common import _git, _local
+from ..._common._formats import _vault
+from .._etcd_data import _recovery_plan
+from .._pki import _archive, _authority, _passphrases, _snapshot_keys
+from .._records import _files as _records
+from .._records import _revision
+from . import _client, _state_plan
+from ._client import StorageError
+from ._state_plan import PARTS, PKI, Archive, Files, History, Seal
 
 ARCHIVE_DIRECTORY = "state"
 ARCHIVE_NAME = re.compile(rf"{ARCHIVE_DIRECTORY}/(\d{{6}})-{_timestamp.PATTERN}-[0-9a-f]+\.vault")

@@ -15,8 +15,8 @@ import hashlib
 from collections.abc import Iterable, Mapping
 from typing import Literal
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _generations
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _revision
+from .._pki import _authority, _generations
+from .._records import _revision
 
 PKI = "pki"
 PARTS = (PKI, *_revision.SUBJECTS)

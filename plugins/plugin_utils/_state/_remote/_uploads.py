@@ -15,17 +15,11 @@ import urllib.parse
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._snapshot_plan import SNAPSHOT_NAME
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Remote
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import (
-    _client,
-    _options,
-    _rclone,
-    _snapshots,
-    _state,
-)
+from ....module_utils import _timestamp
+from ....module_utils._etcd._snapshot_plan import SNAPSHOT_NAME
+from ....module_utils._problem import Problem
+from ..._common._facts._cluster_topology import Remote
+from . import _client, _options, _rclone, _snapshots, _state
 
 NAME = re.compile(rf"{_client.MEMBERS_DIRECTORY}/(?P<member>\w[\w.-]*)/(?P<file>{SNAPSHOT_NAME.pattern})", re.ASCII)
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Finding, Kind
+from ....module_utils._adoption import _model
+from ._finding import Finding, Kind
 
 HALF_ADOPTED = Finding(
     Kind.HALF_ADOPTED,

@@ -14,10 +14,10 @@ import dataclasses
 import os
 from collections.abc import Iterable
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
+from ....module_utils import _timestamp
+from ..._common import _git, _local
+from ..._common._facts._cluster_topology import Topology
+from ..._settings._versions import _versions
 
 PERMIT_FILE = ".quorate-build"
 PERMIT_TEXT = (

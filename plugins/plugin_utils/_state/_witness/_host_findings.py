@@ -11,16 +11,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._names import to_node_name
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _replacement
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Finding, Kind
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._host_report import (
-    HostReport,
-    Peer,
-    PeerList,
-)
+from ....module_utils._names import to_node_name
+from ....module_utils._problem import show_hosts, to_one_line
+from ..._common._facts._cluster_topology import Topology
+from ..._settings._hosts import _replacement
+from ._finding import Finding, Kind
+from ._host_report import HostReport, Peer, PeerList
 
 UPDATE_INVENTORY = (
     "Update the inventory. To work on some hosts only, use --limit: "

@@ -14,14 +14,14 @@ import os
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _pem
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import RECORD as ADOPTION
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import MANIFESTS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from ansible_collections.quorate.kubernetes.plugins.module_utils._witness._question import Question
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._observation_shape import (
+from ....module_utils import _pem
+from ....module_utils._adoption._model import RECORD as ADOPTION
+from ....module_utils._adoption._survey_model import MANIFESTS
+from ....module_utils._pki._model import POOLS
+from ....module_utils._pools._model import POOL
+from ....module_utils._witness._question import Question
+from ..._common._facts._cluster_topology import Topology
+from ..._common._facts._observation_shape import (
     BOOLEAN,
     MAX_OBSERVATION_BYTES,
     TEXT,
@@ -30,13 +30,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts.
     expect_list,
     expect_mapping,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import FIXED_SETTINGS_FILES
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _host_files,
-    _pool_secrets,
-    _rotation,
-)
+from ..._settings._network._network import FIXED_SETTINGS_FILES
+from .._expulsion import _authorization
+from .._pki import _host_files, _pool_secrets, _rotation
 
 BUNDLES = {
     "kubernetes": _host_files.KUBERNETES_CA,

@@ -13,16 +13,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki._model import POOLS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Pool
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _tokens
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets, _rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Finding, Kind
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._host_report import HostReport
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._pki_summary import PkiSummary
+from ....module_utils._pki._model import POOLS
+from ....module_utils._problem import show_hosts
+from ..._common._facts._cluster_topology import Pool
+from ..._common._formats import _x509
+from ..._settings._hosts import _tokens
+from .._lock import _claim
+from .._pki import _authority, _pool_secrets, _rotation
+from ._finding import Finding, Kind
+from ._host_report import HostReport
+from ._pki_summary import PkiSummary
 
 REBUILD = "run the playbook rotate_ca with -e rotate_lost=pki -e rotate_until=add"
 UPDATE_PKI = (

@@ -11,12 +11,12 @@ import hashlib
 import json
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets, _rotation
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _host_report
+from ....module_utils._pki import _model
+from ..._common import _local
+from ..._common._formats import _x509
+from ..._settings._sizes import _initial_defaults
+from .._pki import _authority, _pool_secrets, _rotation
+from . import _host_report
 
 
 @dataclasses.dataclass(frozen=True)

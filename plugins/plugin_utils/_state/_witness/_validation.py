@@ -12,20 +12,13 @@ import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import (
-    _adoption_findings,
-    _host_findings,
-    _key_findings,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Finding, Kind
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._former_cluster import Traces
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._host_report import (
-    HostReport,
-    PeerList,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._pki_summary import PkiSummary
+from ....module_utils._problem import show_hosts
+from ..._common._facts._cluster_topology import Topology
+from . import _adoption_findings, _host_findings, _key_findings
+from ._finding import Finding, Kind
+from ._former_cluster import Traces
+from ._host_report import HostReport, PeerList
+from ._pki_summary import PkiSummary
 
 KEY_KINDS = frozenset(
     {Kind.OTHER_AUTHORITIES, Kind.MISSING_KEYS, Kind.OLDER_KEYS, Kind.NEWER_KEYS, Kind.OTHER_POOL_KEYS}

@@ -7,6 +7,8 @@ import collections
 import re
 from pathlib import Path
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools._program import resolve_import
+
 PLUGINS = Path(__file__).resolve().parents[4] / "plugins"
 CHECK = re.compile(r"_?(check|survey|find_problems)(_\w+)?")
 
@@ -21,9 +23,10 @@ def find_unused_checks(sources: dict[Path, str]) -> list[str]:
         modules = {}
         for node in ast.walk(tree):
             if isinstance(node, ast.ImportFrom):
+                origin = resolve_import(node, package=".".join(path.parent.parts)).split(".")
                 for alias in node.names:
-                    modules[alias.asname or alias.name] = (node.module.rpartition(".")[2], alias.name)
-                    uses[alias.name].add(tuple(node.module.split(".")[-2:]))
+                    modules[alias.asname or alias.name] = (origin[-1], alias.name)
+                    uses[alias.name].add(tuple(origin[-2:]))
         for node in ast.walk(tree):
             if isinstance(node, ast.Name):
                 uses[node.id].add((path.parent.name, path.stem))
@@ -41,7 +44,7 @@ def test_check_that_its_table_lacks_is_found():
         Path("_report/_status/_hosts.py"): "def check_disk(): ...\ndef check_time(): ...",
         Path(
             "_report/_status/_checks.py"
-        ): "from a._status import _hosts, _nodes\nCHECKS = (_hosts.check_disk, _nodes.check_time)",
+        ): "from . import _hosts, _nodes\nCHECKS = (_hosts.check_disk, _nodes.check_time)",
     }
     assert find_unused_checks(sources) == ["_report/_status/_hosts.py: check_time"]
 

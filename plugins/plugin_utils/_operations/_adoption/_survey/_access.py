@@ -9,21 +9,14 @@ import copy
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags, _settings
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    ImportedSetting,
-    KubeadmCluster,
-    KubeadmHost,
-    Refusal,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _host_settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from .....module_utils import _go_flags, _settings
+from .....module_utils._adoption import _survey_model
+from .....module_utils._adoption._survey_model import API_SERVER
+from .....module_utils._problem import show
+from ...._settings._programs import _host_settings
+from ...._settings._variables import _expressions
+from . import _values
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
 
 HEALTH_CONDITIONS = [{"path": "/livez"}, {"path": "/readyz"}, {"path": "/healthz"}]
 """The load balancers request these paths without credentials."""

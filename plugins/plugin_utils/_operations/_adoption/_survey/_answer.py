@@ -17,9 +17,9 @@ from typing import Any
 import tomllib
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _text_values
+from .....module_utils._adoption import _survey_model
+from ...._settings._values import _text_values
+from . import _values
 
 SECRET_PLACEHOLDER = "(secret)"
 MALFORMED_DATA_ERRORS = (AttributeError, LookupError, RecursionError, TypeError, ValueError)

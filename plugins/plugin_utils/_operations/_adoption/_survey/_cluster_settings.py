@@ -8,25 +8,11 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    API_SERVER,
-    CONTROLLERS,
-    SCHEDULER,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _containerd,
-    _keys,
-    _workloads,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    ImportedSetting,
-    KubeadmCluster,
-    Refusal,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
+from .....module_utils._adoption._survey_model import API_SERVER, CONTROLLERS, SCHEDULER
+from .....module_utils._problem import show, show_hosts
+from ...._settings._versions import _versions
+from . import _containerd, _keys, _workloads
+from ._model import Difference, ImportedSetting, KubeadmCluster, Refusal, SurveyFinding
 
 DOWNTIME_VARIABLE = "adopt_accept_downtime"
 SHARED_FLAGS = {

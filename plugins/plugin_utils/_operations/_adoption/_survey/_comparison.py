@@ -8,27 +8,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import format_scalar
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _dns,
-    _flannel,
-    _frozen_settings,
-    _inventory_check,
-    _report,
-    _user_inventory,
-    _values,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    KubeadmCluster,
-    KubeadmHost,
-    ManualSetting,
-    Proposal,
-    Refusal,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
+from .....module_utils._adoption._model import ENCRYPTION_SETTING
+from .....module_utils._problem import show, show_hosts
+from ...._common._facts._cluster_topology import Topology
+from ...._common._formats._unit_arguments import format_scalar
+from ...._settings import _topology
+from . import _dns, _flannel, _frozen_settings, _inventory_check, _report, _user_inventory, _values
+from ._model import KubeadmCluster, KubeadmHost, ManualSetting, Proposal, Refusal
 
 ACCEPT_VARIABLE = "adopt_accept_differences"
 

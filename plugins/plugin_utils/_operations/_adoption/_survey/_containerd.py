@@ -14,18 +14,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._components._containerd_imports import DROP_INS
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _answer, _values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    ImportedSetting,
-    KubeadmCluster,
-    KubeadmHost,
-    ManualSetting,
-    Refusal,
-    SurveyFinding,
-)
+from .....module_utils._components._containerd_imports import DROP_INS
+from .....module_utils._problem import show
+from . import _answer, _values
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, ManualSetting, Refusal, SurveyFinding
 
 MIN_VERSION = (2, 1)
 """The first version with bin_dirs, which the configuration of the collection has."""

@@ -8,29 +8,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    API_SERVER,
-    CONTROLLERS,
-    DIRECTORY,
-    PKI,
-    SCHEDULER,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _flags,
-    _values,
-    _workloads,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    ImportedSetting,
-    KubeadmCluster,
-    KubeadmHost,
-    Refusal,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _host_settings
+from .....module_utils import _settings
+from .....module_utils._adoption import _survey_model
+from .....module_utils._adoption._survey_model import API_SERVER, CONTROLLERS, DIRECTORY, PKI, SCHEDULER
+from .....module_utils._problem import show_name
+from ...._settings._programs import _host_settings
+from . import _flags, _values, _workloads
+from ._model import ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
 
 API_SERVER_PKI_FILES = {
     "client-ca-file": "ca.crt",

@@ -9,8 +9,8 @@ import os
 import tempfile
 from collections.abc import Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import format_timestamp
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _git, _local
+from .....module_utils._timestamp import format_timestamp
+from ...._common import _git, _local
 
 COPIES_DIRECTORY = ".replaced"
 """Ansible reads no directory whose name begins with a dot."""

@@ -10,20 +10,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _answer,
-    _values,
-    _workloads,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    CONTROL_PLANE_ROLE,
-    Difference,
-    ImportedSetting,
-    KubeadmCluster,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ...._settings._sizes import _initial_defaults
+from ...._settings._variables import _expressions
+from . import _answer, _values, _workloads
+from ._model import CONTROL_PLANE_ROLE, Difference, ImportedSetting, KubeadmCluster, SurveyFinding
 
 COREFILE_VARIABLE = "addons_corefile_template"
 LABELS = {"k8s-app": "kube-dns"}

@@ -7,24 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    API_SERVER,
-    ETCD,
-    MANIFESTS,
-    PKI,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _flags, _workloads
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Flags,
-    ImportedSetting,
-    KubeadmCluster,
-    KubeadmHost,
-    Refusal,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream._flags import FEATURE_GATES
+from .....module_utils import _go_flags
+from .....module_utils._adoption._survey_model import API_SERVER, ETCD, MANIFESTS, PKI
+from .....module_utils._problem import show
+from ...._settings._upstream._flags import FEATURE_GATES
+from . import _flags, _workloads
+from ._model import Flags, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
 
 FLAGS_VARIABLE = "etcd_flags"
 LOCAL_URL = "https://127.0.0.1:2379"

@@ -8,13 +8,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Flags,
-    ImportedSetting,
-    Refusal,
-    SurveyFinding,
-)
+from .....module_utils._problem import show, show_name
+from ._model import Flags, ImportedSetting, Refusal, SurveyFinding
 
 _LIST_FLAG = re.compile(
     r"feature-gates|runtime-config|(en|dis)able-admission-plugins|api-audiences|controllers|node-labels"

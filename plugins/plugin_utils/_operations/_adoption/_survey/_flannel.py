@@ -9,20 +9,9 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _flags,
-    _values,
-    _workloads,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    ImportedSetting,
-    KubeadmCluster,
-    KubeadmHost,
-    Refusal,
-    SurveyFinding,
-)
+from .....module_utils._problem import show
+from . import _flags, _values, _workloads
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
 
 CNI_FILE = "/etc/cni/net.d/10-flannel.conflist"
 POD_ONLY_NAMES = (

@@ -11,16 +11,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import format_scalar
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _containerd,
-    _user_inventory,
-    _values,
-)
+from .....module_utils._adoption import _survey_model
+from .....module_utils._adoption._model import ENCRYPTION_SETTING
+from .....module_utils._problem import show
+from ...._common._facts._cluster_topology import Topology
+from ...._common._formats._unit_arguments import format_scalar
+from . import _containerd, _user_inventory, _values
 
 HOST_KINDS = ("etcd", "etcd_events", "master", "node", "worker")
 _RUNC_OPTIONS = ("plugins", _containerd.RUNTIME_PLUGIN, "containerd", "runtimes", "runc", "options")

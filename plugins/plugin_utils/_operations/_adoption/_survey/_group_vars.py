@@ -11,12 +11,8 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    KubeadmCluster,
-    KubeadmHost,
-)
+from .....module_utils._problem import show_name
+from ._model import Difference, KubeadmCluster, KubeadmHost
 
 HostVariables = Mapping[str, Mapping[str, Any]]
 

@@ -8,22 +8,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _names
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    API_SERVER,
-    ETCD,
-    MANIFESTS,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    KubeadmHost,
-    Proposal,
-    Refusal,
-    SurveyFinding,
-)
+from .....module_utils import _names
+from .....module_utils._adoption import _survey_model
+from .....module_utils._adoption._survey_model import API_SERVER, ETCD, MANIFESTS
+from .....module_utils._problem import show, to_one_line
+from . import _values
+from ._model import Difference, KubeadmHost, Proposal, Refusal, SurveyFinding
 
 INSTALLER_REFUSALS = {
     "collection": Refusal(

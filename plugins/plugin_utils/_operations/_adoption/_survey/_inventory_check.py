@@ -8,21 +8,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _inventory_files,
-    _values,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    KubeadmCluster,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _flag_checks, _schema_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _variables
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions, _value_checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _version_checks
+from .....module_utils._problem import Problem
+from ...._settings import _topology
+from ...._settings._model import Inventory
+from ...._settings._programs import _flag_checks, _schema_checks
+from ...._settings._sizes import _initial_defaults
+from ...._settings._values import _variables
+from ...._settings._variables import _expressions, _value_checks
+from ...._settings._versions import _version_checks
+from . import _inventory_files, _values
+from ._model import KubeadmCluster
 
 
 def build_inventory(

@@ -10,20 +10,11 @@ from typing import Any
 
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _dns,
-    _group_vars,
-    _values,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._group_vars import (
-    ADDRESS_VARIABLES,
-    HostVariables,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    KubeadmCluster,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
+from .....module_utils._adoption._model import ENCRYPTION_SETTING
+from ...._settings._versions import _versions
+from . import _dns, _group_vars, _values
+from ._group_vars import ADDRESS_VARIABLES, HostVariables
+from ._model import KubeadmCluster
 
 HOSTS_FILE = "hosts.yml"
 GROUP_VARS_FILE = "group_vars/all/cluster.yml"

@@ -11,19 +11,15 @@ import time
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts._cluster_topology import Topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _answer, _keys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
-    _authority,
-    _authority_apply,
-    _staging,
-)
+from .....module_utils._adoption import _survey_model
+from .....module_utils._adoption._survey_model import API_SERVER
+from ...._common import _local
+from ...._common._facts._cluster_topology import Topology
+from ...._common._formats import _x509
+from ...._settings._sizes import _initial_defaults
+from ...._settings._variables import _expressions
+from ...._state._pki import _authority, _authority_apply, _staging
+from . import _answer, _keys
 
 
 @dataclasses.dataclass(frozen=True, repr=False)

@@ -8,21 +8,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_uses, _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER, PKI
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show, show_name
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption import _kubeadm_files
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _values
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    ImportedSetting,
-    KubeadmCluster,
-    KubeadmHost,
-    Refusal,
-    SurveyFinding,
-)
+from .....module_utils._adoption import _file_uses, _survey_model
+from .....module_utils._adoption._model import ENCRYPTION_SETTING
+from .....module_utils._adoption._survey_model import API_SERVER, PKI
+from .....module_utils._problem import show, show_name
+from ...._common._formats import _x509
+from .. import _kubeadm_files
+from . import _values
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
 
 
 def read_alternative_names(certificate: str) -> set[str]:

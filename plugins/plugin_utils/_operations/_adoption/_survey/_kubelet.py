@@ -11,30 +11,15 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import (
-    MANIFESTS,
-    PKI,
-)
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import format_scalar
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _containerd,
-    _dns,
-    _flags,
-    _keys,
-    _values,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    ImportedSetting,
-    KubeadmCluster,
-    KubeadmHost,
-    Refusal,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _host_settings
+from .....module_utils import _go_flags
+from .....module_utils._adoption import _survey_model
+from .....module_utils._adoption._survey_model import MANIFESTS, PKI
+from .....module_utils._problem import show
+from ...._common._formats import _x509
+from ...._common._formats._unit_arguments import format_scalar
+from ...._settings._programs import _host_settings
+from . import _containerd, _dns, _flags, _keys, _values
+from ._model import ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
 
 CONFIG_VARIABLE = "workers_kubelet_config"
 ROOT_DIRECTORY = "/var/lib/kubelet"

@@ -10,7 +10,7 @@ import functools
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._survey_model import API_SERVER, CONTROLLERS
+from .....module_utils._adoption._survey_model import API_SERVER, CONTROLLERS
 
 CONTROL_PLANE_ROLE = "node-role.kubernetes.io/control-plane"
 

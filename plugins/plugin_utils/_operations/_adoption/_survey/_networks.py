@@ -8,16 +8,10 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _flannel
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    ImportedSetting,
-    KubeadmCluster,
-    Refusal,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _host_settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ...._settings._programs import _host_settings
+from ...._settings._variables import _expressions
+from . import _flannel
+from ._model import Difference, ImportedSetting, KubeadmCluster, Refusal, SurveyFinding
 
 PODS = "cluster_pod_network"
 LARGE_PREFIX = 16

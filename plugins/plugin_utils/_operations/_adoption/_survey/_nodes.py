@@ -8,22 +8,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _go_flags
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import format_scalar
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._system_checks import (
-    SUPPORTED_GLIBC,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    ImportedSetting,
-    KubeadmCluster,
-    KubeadmHost,
-    Refusal,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from .....module_utils import _go_flags
+from .....module_utils._problem import show
+from ...._common._formats._unit_arguments import format_scalar
+from ...._observe._preflight._system_checks import SUPPORTED_GLIBC
+from ...._settings import _topology
+from ...._settings._variables import _expressions
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
 
 # What the role node sets. A test compares them.
 SYSCTL_LIMITS = {"fs.inotify.max_user_instances": 8192, "fs.inotify.max_user_watches": 524288}

@@ -12,9 +12,10 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem, show_hosts, to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
+from .....module_utils._problem import Problem, show_hosts, to_one_line
+from ...._common._formats import _x509
+from ...._settings._variables import _expressions
+from . import (
     _access,
     _answer,
     _cluster_settings,
@@ -33,15 +34,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._ad
     _proxy,
     _values,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    ImportedSetting,
-    KubeadmCluster,
-    KubeadmHost,
-    Proposal,
-    Refusal,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ._model import ImportedSetting, KubeadmCluster, KubeadmHost, Proposal, Refusal, SurveyFinding
 
 ClusterStep = Callable[[KubeadmCluster], Iterator[SurveyFinding]]
 HostStep = Callable[[KubeadmCluster, KubeadmHost], Iterator[SurveyFinding]]

@@ -7,18 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _flags,
-    _values,
-    _workloads,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    ImportedSetting,
-    KubeadmCluster,
-    SurveyFinding,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _host_settings
+from .....module_utils import _settings
+from ...._settings._programs import _host_settings
+from . import _flags, _values, _workloads
+from ._model import ImportedSetting, KubeadmCluster, SurveyFinding
 
 CONFIG_FILE = "/var/lib/kube-proxy/config.conf"
 ZERO_IS_EXPLICIT = (

@@ -10,12 +10,12 @@ import secrets
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _mask
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import to_one_line
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base, _host_action
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _answer
+from .....module_utils import _mask
+from .....module_utils._problem import to_one_line
+from ...._action import _base, _host_action
+from ...._common import _ansible
+from ...._common._plain import to_plain
+from . import _answer
 
 REGISTERED_VARIABLE = "__adopt_read"
 

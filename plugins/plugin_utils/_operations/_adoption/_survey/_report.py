@@ -11,27 +11,12 @@ import shlex
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._model import ENCRYPTION_SETTING
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import (
-    show_hosts,
-    show_name,
-    strip_unprintable,
-    to_one_line,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._unit_arguments import format_scalar
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
-    _group_vars,
-    _inventory_files,
-    _values,
-)
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    ManualSetting,
-    Note,
-    Proposal,
-    Refusal,
-)
+from .....module_utils import _version
+from .....module_utils._adoption._model import ENCRYPTION_SETTING
+from .....module_utils._problem import show_hosts, show_name, strip_unprintable, to_one_line
+from ...._common._formats._unit_arguments import format_scalar
+from . import _group_vars, _inventory_files, _values
+from ._model import Difference, ManualSetting, Note, Proposal, Refusal
 
 FILE = "report.md"
 GENERAL_DIFFERENCES = (

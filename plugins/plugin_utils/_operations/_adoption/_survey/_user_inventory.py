@@ -10,10 +10,10 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _answer
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _value_reader
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
+from ...._common._plain import to_plain
+from ...._settings._values import _value_reader
+from ...._settings._variables import _expressions
+from . import _answer
 
 CHOICE_VARIABLES = (
     "adopt_accept_downtime",

@@ -9,13 +9,8 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import show
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
-    Difference,
-    KubeadmCluster,
-    Refusal,
-    SurveyFinding,
-)
+from .....module_utils._problem import show
+from ._model import Difference, KubeadmCluster, Refusal, SurveyFinding
 
 HELM_ANNOTATION = "meta.helm.sh/release-name"
 _CONTROLLER_MARK = re.compile(
