@@ -3,7 +3,7 @@
 # -e reboot_upgrade_packages=true also upgrades their packages. -e reboot_all=true reboots all hosts. --check lists the hosts in their order, and why.
 # The run holds the run lock, so the playbook heal does not replace an etcd member meanwhile.
 # Usual variables: reboot_all, reboot_upgrade_packages, cluster_window_end
-# Manual: docs/workers.md#reboot-hosts-and-install-os-updates
+# Manual: docs/maintenance.md#reboot-hosts-and-install-os-updates
 - name: Check the inventory and observe the hosts
   import_playbook: stages/observe.yml
   vars:

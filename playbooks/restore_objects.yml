@@ -3,7 +3,7 @@
 # ansible-playbook -i INVENTORY quorate.kubernetes.restore_objects -e restore_objects_namespace=shop
 # It writes manifests to look at, and asks for confirmation. Nothing that exists is overwritten.
 # Usual variables: restore_objects_namespace, restore_objects_names, restore_snapshot, restore_objects_confirmed
-# Manual: docs/restore-objects.md
+# Manual: docs/recover.md#restore-a-namespace-or-an-object
 - name: Check the inventory, take the run lock, and read the records
   import_playbook: stages/begin.yml
   vars: {__cluster_needs: masters, __cluster_purpose: upkeep}

@@ -1,4 +1,4 @@
-"""A company with a real Vault on loopback, which follows docs/vault.md. The commands of the page run as written."""
+"""A company with a real Vault on loopback, which follows docs/certificates.md#keep-the-ca-keys-in-vault. The commands of the page run as written."""
 
 from __future__ import annotations
 

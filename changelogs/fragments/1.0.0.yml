@@ -3,8 +3,6 @@ release_summary: |
   The first release. It builds and operates highly available Kubernetes clusters from plain binaries and systemd units.
   It previews each change, restarts one master at a time, keeps etcd's quorum, and rolls back what does not start.
   It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
-
-  If a development version has built your cluster, follow docs/development-versions.md.
 major_changes:
   - Build - ``site`` builds a cluster with containerd, CRI-O or Docker, and with flannel or your own CNI. Dual stack and a virtual API address are optional.
   - Network - a run that adds hosts checks their ports and their pod network, and names what a firewall blocks.
@@ -22,7 +20,3 @@ major_changes:
   - Company CAs - a rotation keeps an intermediate CA below its root, and Vault can hold the CA keys.
   - Air gap - ``bundle`` writes one archive for an installation without Internet access.
   - kubeadm - ``adopt`` takes over a running cluster in place, and ``adopt_rollback`` undoes that.
-breaking_changes:
-  - Clusters, inventories and scripts of development versions need the steps in docs/development-versions.md.
-security_fixes:
-  - Development versions wrote private keys into the journals of the hosts, and installed MetalLB 0.16.1, which lacks security fixes.

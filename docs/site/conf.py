@@ -20,7 +20,7 @@ templates_path = ["_templates"]
 suppress_warnings = ["ref.ref", "ref.envvar", "misc.highlighting_failure"]
 
 # Anchors of headings are made as GitHub makes them, so that links work in both places.
-myst_heading_anchors = 3
+myst_heading_anchors = 4
 
 html_theme = "furo"
 html_static_path = ["_static"]

@@ -1,5 +1,5 @@
 ---
-# Cilium from its chart and without kube-proxy, with the blocks of docs/cilium.md.
+# Cilium from its chart and without kube-proxy, with the blocks of docs/network.md#use-cilium.
 scenario:
   name: cilium
   test_sequence:

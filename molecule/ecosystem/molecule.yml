@@ -1,5 +1,5 @@
 ---
-# cert-manager, Prometheus and Alertmanager, with the blocks of docs/cert-manager.md and docs/monitoring.md.
+# cert-manager, Prometheus and Alertmanager, with the blocks of docs/first-application.md#get-https-certificates-with-cert-manager and docs/monitoring.md.
 # Each file of tests builds the cluster if it is missing, so it can run alone.
 scenario:
   name: ecosystem

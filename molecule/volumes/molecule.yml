@@ -1,5 +1,5 @@
 ---
-# Velero and PostgreSQL, with the blocks of docs/volumes.md and docs/storage.md. The tests build the cluster, and give up its hosts one by one.
+# Velero and PostgreSQL, with the blocks of docs/volumes.md. The tests build the cluster, and give up its hosts one by one.
 scenario:
   name: volumes
   test_sequence:

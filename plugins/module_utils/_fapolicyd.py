@@ -54,7 +54,7 @@ def find_problems(rules: Sequence[str], *, programs_directory: str) -> Iterator[
     if denied:
         yield (
             f"Its fapolicyd has no rule that lets the programs in {' and '.join(denied)} run. "
-            "Add the rules of docs/hardened-hosts.md#fapolicyd."
+            "Add the rules of docs/hosts.md#fapolicyd."
         )
 
 

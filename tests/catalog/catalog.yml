@@ -122,7 +122,7 @@
     version: 1.20.0
     namespace: kube-system
   csi-driver-nfs:
-    # Its other keys are those of docs/storage.md.
+    # Its other keys are those of docs/volumes.md#give-pods-storage.
     previous: 4.12.1
   sealed-secrets:
     chart: sealed-secrets

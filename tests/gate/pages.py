@@ -21,7 +21,7 @@ from __future__ import annotations
 import ast
 import os
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -39,10 +39,9 @@ from tests.gate import (
     variable_page,
 )
 
-HEADING = "## Variables"
-TABLE = "| variable | type | default | meaning |"
-NONE = "None: the role takes what other roles define."
-MAIN = "main"
+VARIABLES = (
+    "The [reference](../../docs/reference/variables.md) has the variables of this role, with their types and defaults."
+)
 CHECKS = "| Check | Requirement | Result |"
 ROOT = Path(__file__).resolve().parents[2]
 REFERENCE = ROOT / "docs/reference"
@@ -75,29 +74,9 @@ def yaml_text(value: Any) -> str:
     return yaml.safe_dump(value, default_flow_style=True, width=10_000).removesuffix("\n...\n").strip()
 
 
-def rows(options: Mapping[str, Mapping[str, Any]], *, defaults: Mapping[str, Any]) -> Iterator[str]:
-    """A table row for each variable."""
-    for name, option in sorted(options.items()):
-        kind = option.get("type", "str") + (f" of {option['elements']}" if "elements" in option else "")
-        default = f"`{yaml_text(defaults[name])}`".replace("|", "\\|") if name in defaults else "required"
-        choices = f" One of {', '.join(f'`{choice}`' for choice in option['choices'])}." if "choices" in option else ""
-        yield f"| `{name}` | {kind} | {default} | {markdown(option.get('description'))}{choices} |"
-
-
-def variables(specs: Mapping[str, Any], *, defaults: Mapping[str, Any]) -> str:
-    """The table of variables in the README.md of a role."""
-    options = {name: option for entry in specs.values() for name, option in (entry.get("options") or {}).items()}
-    lines = [TABLE, "| --- | --- | --- | --- |", *rows(options, defaults=defaults)] if options else [NONE]
-    return "\n".join(lines) + "\n"
-
-
-def page(text: str, *, role: str, specs: Mapping[str, Any], defaults: Mapping[str, Any]) -> str:
-    """Update the table of variables in the README.md of a role."""
-    by_hand = text.split(TABLE)[0].split(NONE)[0].strip()
-    if not by_hand:
-        description = markdown(specs[MAIN].get("description") or specs[MAIN].get("short_description"))
-        by_hand = f"# quorate.kubernetes.{role}\n\n{description}\n\n{HEADING}"
-    return f"{by_hand}\n\n{variables(specs, defaults=defaults)}"
+def page(text: str) -> str:
+    """End the README.md of a role with the way to its variables. Text of its own may stand before that."""
+    return f"{text.split(VARIABLES)[0].strip()}\n\n{VARIABLES}\n"
 
 
 def specs_of(role: Path) -> dict[str, Any]:
@@ -121,12 +100,7 @@ def shown_defaults(role: Path) -> dict[str, Any]:
 
 def rendered(role: Path) -> str:
     """The updated README.md of a role."""
-    readme = role / "README.md"
-    text = readme.read_text(encoding="utf-8") if readme.exists() else ""
-    by_hand, table, rows = page(text, role=role.name, specs=specs_of(role), defaults=shown_defaults(role)).partition(
-        TABLE
-    )
-    return by_hand + table + linked(rows, directory=role)
+    return page((role / "README.md").read_text(encoding="utf-8"))
 
 
 def with_steps(role: Path, readme: str) -> dict[Path, str]:
@@ -156,17 +130,24 @@ def describe_result(check: cis.Check) -> str:
 # --- docs/reference ----------------------------------------------------------------------------------------------------
 
 
+def variable_row(name: str, option: Mapping[str, Any], *, default: Any) -> str:
+    kind = option.get("type", "str") + (f" of {option['elements']}" if "elements" in option else "")
+    value = "*computed*" if "{{" in yaml_text(default) else f"`{yaml_text(default)}`".replace("|", "\\|")
+    meaning = linked(markdown(option.get("description")), directory=REFERENCE)
+    choices = [f"`{choice}`" for choice in option.get("choices", ())]
+    if any(choice not in meaning for choice in choices):
+        meaning += f" One of {', '.join(choices)}."
+    return f"| `{name}` | {kind} | {value} | {meaning} |"
+
+
 def variable_rows(roles: Sequence[Path]) -> dict[str, str]:
     """The table row of each variable, by name. Left out are required variables, which the playbooks set."""
     result = {}
     for role in roles:
         defaults = shown_defaults(role)
         for name, option in (one for entry in specs_of(role).values() for one in (entry.get("options") or {}).items()):
-            meaning = linked(markdown(option.get("description")), directory=REFERENCE)
             if not option.get("required"):
-                default = yaml_text(defaults[name])
-                value = "*computed*" if "{{" in default else f"`{default}`".replace("|", "\\|")
-                result[name] = f"| `{name}` | {value} | {meaning} |"
+                result[name] = variable_row(name, option, default=defaults[name])
     return result
 
 
@@ -214,7 +195,7 @@ HOSTS = {
     "etcd_balancer": "masters that [prefer their own etcd member](../how-it-works.md#api-servers-and-etcd)",
     "network_policy": "masters and workers, if [NetworkPolicies](../network.md#enforce-networkpolicies) are enforced",
     "isolation": "masters and workers of an [isolated](../clusters.md#what-the-isolation-stops) cluster",
-    "virtual_address": "masters, with a [virtual IP address](../api-address.md#use-a-virtual-ip-address-vip)",
+    "virtual_address": "masters, with a [virtual IP address](../access.md#use-a-virtual-ip-address-vip)",
     "node": "masters and workers",
     **{name: f"masters and workers with `container_runtime_name: {name}`" for name in _component_table.RUNTIMES},
 }
@@ -375,6 +356,10 @@ def with_reservations(text: str) -> str:
     return with_table(text, "| Host | Node | Master | etcd member |", (f"| {' | '.join(cells)} |" for cells in rows))
 
 
+def with_fixed_settings(text: str) -> str:
+    return with_table(text, fixed_settings.HEADING, fixed_settings.list_rows())
+
+
 def with_unrun_blocks(text: str) -> str:
     return with_table(unrun_blocks.with_numbers(text), unrun_blocks.HEADING, unrun_blocks.list_rows())
 
@@ -395,12 +380,11 @@ def generated() -> dict[Path, str]:
         REFERENCE / "files.md": with_units,
         REFERENCE / "modules.md": lambda text: with_modules(text, modules),
         REFERENCE / "sizes.md": with_sizes,
-        ROOT / "docs/resources.md": with_reservations,
         REFERENCE / "cis.md": with_checks,
         ROOT / "roles/pki/tasks/certificates.yml": role_steps.with_certificates,
         ROOT / "roles/status/README.md": with_status_checks,
         ROOT / "docs/tested.md": with_unrun_blocks,
-        ROOT / "docs/settings.md": lambda text: with_table(text, fixed_settings.HEADING, fixed_settings.list_rows()),
+        ROOT / "docs/settings.md": lambda text: with_reservations(with_fixed_settings(text)),
     }
     return {
         **pages,

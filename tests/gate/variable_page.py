@@ -50,9 +50,9 @@ INTRODUCTION = """\
 # Variables
 
 Set variables in your inventory, as [Change settings](../settings.md) shows. Each `cluster_*` variable has one value for the whole cluster.
-A default that is *computed* depends on other settings. The pages of the [roles](roles.md) also give the types.
+A default that is *computed* depends on other settings. The file `defaults/main.yml` of its [role](roles.md) has the expression.
 """
-HEADER = ["| Variable | Default | Meaning |", "| --- | --- | --- |"]
+HEADER = ["| Variable | Type | Default | Meaning |", "| --- | --- | --- | --- |"]
 
 
 def _matching(name: str, patterns: str) -> list[str]:
@@ -90,7 +90,7 @@ def page(rows: Mapping[str, str]) -> str:
     )
     lines += section("Set by the playbooks", "These follow from other settings, so you rarely need them.", plumbing)
     lines += [
-        f"| `ROLE_{suffix}` | that of `{suffix}` | The same setting for one role. Set `{suffix}` instead. |"
+        f"| `ROLE_{suffix}` | str | that of `{suffix}` | The same setting for one role. Set `{suffix}` instead. |"
         for suffix in FOLDED
     ]
     return INTRODUCTION + "\n".join(lines) + "\n"

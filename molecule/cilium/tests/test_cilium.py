@@ -1,4 +1,4 @@
-"""Cilium as docs/cilium.md installs it. Each test continues from the state that the previous one left."""
+"""Cilium as docs/network.md#use-cilium installs it. Each test continues from the state that the previous one left."""
 
 from __future__ import annotations
 

@@ -41,3 +41,15 @@ def test_member_keeps_its_identity_in_the_new_directory(editing_reader, hosts, e
     finally:
         run_command(hosts["m3"], "systemctl stop etcd && mv -T /srv/etcd /var/lib/etcd")
         assert_ok(run_playbook("site", inventory=inventory))
+
+
+def test_member_keeps_its_identity_with_the_log_in_another_directory(editing_reader, hosts, etcdctl, inventory):
+    before = endpoint_status(etcdctl, "m3")["header"]["member_id"]
+    editing_reader.follow_on(hosts["m3"], "move-etcd-log")
+    try:
+        editing_reader.follow("use-etcd-log")
+        assert endpoint_status(etcdctl, "m3")["header"]["member_id"] == before
+        assert "/srv/etcd-log/wal/" in run_command(hosts["m3"], "ls -l /proc/$(pidof etcd)/fd")
+    finally:
+        run_command(hosts["m3"], "systemctl stop etcd && mv -T /srv/etcd-log/wal /var/lib/etcd/member/wal")
+        assert_ok(run_playbook("site", inventory=inventory))

@@ -1,4 +1,4 @@
-"""All hosts are switched off and on as in docs/move.md. Applications return, or the playbook status names what blocks them."""
+"""All hosts are switched off and on as in docs/maintenance.md. Applications return, or the playbook status names what blocks them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""A minor upgrade in three windows, with the commands of docs/windows.md. Each test continues from the one before.
+"""A minor upgrade in three windows, with the commands of docs/maintenance.md#upgrade-or-reboot-in-a-maintenance-window.
+
+Each test continues from the one before.
 
 A hook ends each window as soon as a certain host is begun.
 """

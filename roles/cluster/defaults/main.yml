@@ -113,7 +113,7 @@ cluster_api_local_port: 7443
 # If it is empty, the kubeconfig has the virtual address, or that of a master.
 cluster_api_endpoint: ""
 
-# A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready. See docs/api-address.md#use-a-virtual-ip-address-vip.
+# A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready. See docs/access.md#use-a-virtual-ip-address-vip.
 cluster_api_virtual_address: ""
 
 # VRRP router ID of the virtual address, from 1 to 255. 0 uses the last octet of the address.
@@ -145,7 +145,7 @@ cluster_plan_fail_on_drift: false
 # A file that cluster_plan_json has written. site and upgrade change nothing if their plan differs from it.
 cluster_plan_approved: ""
 
-# The time after which upgrade and reboot begin no host, such as "04:00". See docs/windows.md.
+# The time after which upgrade and reboot begin no host, such as "04:00". See docs/maintenance.md#upgrade-or-reboot-in-a-maintenance-window.
 cluster_window_end: ""
 
 # Its time zone, such as Europe/Berlin. By default that of the control node.

@@ -228,7 +228,7 @@ argument_specs:
       cluster_window_end:
         description:
           - The time after which C(upgrade) and C(reboot) begin no host, such as V(04:00) or V(2027-03-01T04:00+01:00). Other playbooks ignore it.
-          - A time without a date is at most 12 hours ahead. The page docs/windows.md explains it.
+          - A time without a date is at most 12 hours ahead. The page docs/maintenance.md#upgrade-or-reboot-in-a-maintenance-window explains it.
           - V(none) turns it off. An empty value is refused.
         type: str
         default: ''
@@ -340,7 +340,7 @@ argument_specs:
       cluster_api_virtual_address:
         description:
           - A free IPv4 address on the link of the masters. keepalived keeps it on one whose API server is ready.
-            See docs/api-address.md#use-a-virtual-ip-address-vip.
+            See docs/access.md#use-a-virtual-ip-address-vip.
         type: str
         default: ""
       cluster_api_virtual_router_id:

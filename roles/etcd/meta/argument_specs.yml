@@ -22,7 +22,7 @@ argument_specs:
       etcd_log_directory:
         description:
           - Directory of the write-ahead log, for example the mount point of a faster disk. Only etcd may use it. By default the log is with the data.
-          - To change it, move the data of one member after the other, as docs/etcd.md#move-the-etcd-data-to-another-disk describes.
+          - To change it, move the log of one member after the other, as docs/etcd.md#move-the-write-ahead-log describes.
         type: str
         default: ''
       etcd_quota_bytes:

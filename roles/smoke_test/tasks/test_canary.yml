@@ -10,7 +10,7 @@
         that: smoke_test_result.passed
         fail_msg: |-
           {{ smoke_test_result.verdict }}
-          It stays cordoned, and the next run tests it again. See docs/upgrade-canary.md#the-canary-fails.
+          It stays cordoned, and the next run tests it again. See docs/upgrades.md#the-canary-fails.
         quiet: true
 
 - name: Uncordon the canary

@@ -25,7 +25,7 @@
       No further node was changed, because the canary {{ __upgrade_untested | join(', ') }} has not passed the smoke test, and stays cordoned.
       This run cannot test it: the host was unreachable, has failed, or could not read its Node. The upgrade may be the cause.
       If it is still broken, repair it, such as by a run with --limit {{ __upgrade_untested | join(',') }}. Then run the same command again.
-      To go on without the test, add --limit 'all:!{{ __upgrade_untested | join(':!') }}'. See docs/upgrade-canary.md#the-canary-fails.
+      To go on without the test, add --limit 'all:!{{ __upgrade_untested | join(':!') }}'. See docs/upgrades.md#the-canary-fails.
   vars:
     __upgrade_untested: "{{ query('quorate.kubernetes.untested_canaries', *__upgrade_read.canaries) }}"
     __upgrade_restarting: "{{ lookup('quorate.kubernetes.plan', 'order.restart_nodes.hosts') }}"

@@ -38,7 +38,8 @@ argument_specs:
         default: {}
       workers_reserve_resources:
         description:
-          - Whether kubelet reserves memory, CPU and process IDs for the system, based on the size and roles of its host. See docs/resources.md.
+          - Whether kubelet reserves memory, CPU and process IDs for the system, by the size and roles of its host.
+          - See docs/settings.md#reserve-memory-and-cpu.
           - By default V(true) in a new cluster, and V(false) in one that was adopted or built by an earlier version.
         type: bool
       workers_graceful_shutdown:

@@ -441,7 +441,7 @@ def test_webhook_that_refuses_its_own_pods_after_a_shutdown(cluster, status):
     assert status.commands == ["kubectl describe validatingwebhookconfiguration guard"]
     assert not list_waiting_pods()
 
-    # The steps of docs/move.md.
+    # The steps of docs/maintenance.md#shut-down-and-start-the-whole-cluster.
     set_webhook(failurePolicy="Ignore")
     status.admits_again()
     cluster.kubectl("rollout", "restart", "deployment", "gate")
@@ -850,7 +850,7 @@ def test_pods_that_do_not_return_after_a_shutdown(cluster, status):
         end_in_a_shutdown(status, name, phase=phase)
     assert status("ended_pods") == [
         "warning: no controller replaces the ended pod default/crashed, default/graceful: "
-        "Pod was terminated in response to imminent node shutdown. See docs/move.md#applications-do-not-return"
+        "Pod was terminated in response to imminent node shutdown. See docs/maintenance.md#applications-do-not-return"
     ]
     # The step of this page.
     for name in ("crashed", "graceful"):

@@ -1,4 +1,4 @@
-"""docs/vault.md with a real Vault on loopback. Its commands run as written, and openssl checks the certificates."""
+"""docs/certificates.md#keep-the-ca-keys-in-vault with a real Vault on loopback. Its commands run as written, and openssl checks the certificates."""
 
 from __future__ import annotations
 

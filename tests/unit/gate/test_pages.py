@@ -2,66 +2,42 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 import pytest
 
 from tests.gate import pages, variable_page
 
-SPECS: dict[str, Any] = {
-    "main": {
-        "short_description": "Run the member",
-        "description": ["Runs a member.", "More."],
-        "options": {
-            "etcd_flags": {"type": "dict", "default": {}, "description": "Flags. See O(etcd_port) and V(a|b)."},
-            "etcd_name": {"type": "str", "required": True, "description": ["The name."]},
-            "etcd_mode": {
-                "type": "list",
-                "elements": "str",
-                "default": ["x"],
-                "choices": ["x", "y"],
-                "description": "Modes.",
-            },
-        },
-    },
-    "plan": {"short_description": "Compare"},
-}
-DEFAULTS: dict[str, Any] = {"etcd_flags": {}, "etcd_mode": ["x"]}
-
 
 @pytest.mark.parametrize(
-    "line",
+    ("option", "default", "cells"),
     [
-        pytest.param("| `etcd_flags` | dict | `{}` | Flags. See `etcd_port` and `a\\|b`. |", id="markup"),
-        pytest.param("| `etcd_name` | str | required | The name. |", id="required"),
-        pytest.param("| `etcd_mode` | list of str | `[x]` | Modes. One of `x`, `y`. |", id="choices"),
-    ],
-)
-def test_variables(line: str) -> None:
-    assert line in pages.variables(SPECS, defaults=DEFAULTS).splitlines()
-
-
-@pytest.mark.parametrize(
-    ("text", "start"),
-    [
-        pytest.param("", "# quorate.kubernetes.etcd\n\nRuns a member. More.\n\n## Variables\n", id="new page"),
         pytest.param(
-            f"# Mine\n\nKept.\n\n## Variables\n\nToo.\n\n{pages.TABLE}\nold",
-            f"# Mine\n\nKept.\n\n## Variables\n\nToo.\n\n{pages.TABLE}\n",
-            id="existing page",
+            {"type": "dict", "description": "Flags. See O(etcd_port) and V(a|b)."},
+            {},
+            "dict | `{}` | Flags. See `etcd_port` and `a\\|b`.",
+            id="markup",
         ),
         pytest.param(
-            f"# Mine\n\n## Variables\n\n{pages.NONE}\n",
-            f"# Mine\n\n## Variables\n\n{pages.TABLE}\n",
-            id="page of a role without variables so far",
+            {"type": "list", "elements": "str", "choices": ["x", "y"], "description": "Modes."},
+            ["x"],
+            "list of str | `[x]` | Modes. One of `x`, `y`.",
+            id="choices",
+        ),
+        pytest.param(
+            {"choices": ["x", "y"], "description": "V(x) or V(y)."},
+            "{{ other }}",
+            "str | *computed* | `x` or `y`.",
+            id="choices that the text explains",
         ),
     ],
 )
-def test_manual_text_of_a_page_is_kept(text: str, start: str) -> None:
-    made = pages.page(text, role="etcd", specs=SPECS, defaults=DEFAULTS)
-    assert made.startswith(start)
-    assert pages.page(made, role="etcd", specs=SPECS, defaults=DEFAULTS) == made
-    assert "old" not in made
+def test_variable(option, default, cells):
+    assert pages.variable_row("etcd_mode", option, default=default) == f"| `etcd_mode` | {cells} |"
+
+
+def test_own_text_of_a_role_is_kept():
+    made = pages.page("# Mine\n\n## Variables\n\nKept.\n")
+    assert made == f"# Mine\n\n## Variables\n\nKept.\n\n{pages.VARIABLES}\n"
+    assert pages.page(made) == made
 
 
 def test_modules_are_listed_by_their_fragment() -> None:

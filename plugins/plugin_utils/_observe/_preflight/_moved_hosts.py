@@ -26,7 +26,7 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
         yield PreflightFinding(
             f"etcd has no quorum, because the address has changed on {show_hosts(moved)}. Nothing was changed. "
             f"With the new addresses in the inventory, run the playbook restore with {_recovery_plan.OPTION}. "
-            "It rebuilds etcd from the data of the members. See docs/move.md.",
+            "It rebuilds etcd from the data of the members. See docs/masters.md#move-to-new-addresses.",
             ERROR,
         )
     elif moved and _move_plan.needs_restore(members, moved=moved | unobserved, has_quorum=has_quorum):

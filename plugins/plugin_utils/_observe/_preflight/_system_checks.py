@@ -234,7 +234,7 @@ def _check_node(host: Host, observation: Observation, plugin: NetworkPlugin) -> 
     if observation["system"]["sysctl_conf_stops_forwarding"]:
         yield PreflightFinding(
             "Its /etc/sysctl.conf has net.ipv4.ip_forward = 0, so 'sysctl -p' or 'sysctl --system' would cut off its "
-            "pods. Remove that line, and exempt nodes from the rule that writes it. See docs/hardened-hosts.md.",
+            "pods. Remove that line, and exempt nodes from the rule that writes it. See docs/hosts.md#run-on-hardened-hosts.",
             WARNING,
         )
 

@@ -35,7 +35,7 @@ class ChartError(Exception):
 
 @dataclasses.dataclass(frozen=True)
 class Chart:
-    """The chart of an add-on. The attributes are its keys in C(addons_extra), which docs/charts.md explains."""
+    """The chart of an add-on. The attributes are its keys in C(addons_extra), which docs/addons.md#install-helm-charts explains."""
 
     release: str
     namespace: str = "default"

@@ -47,7 +47,7 @@ def check_webhooks(facts: ClusterFacts) -> Iterator[StatusFinding]:
         if blocker:
             what += (
                 f". It cannot start by itself, because its own pods need the webhook {blocker.subject}. "
-                "See docs/move.md#applications-do-not-return"
+                "See docs/maintenance.md#applications-do-not-return"
             )
             if blocker.kind:
                 command = _symptoms.format_kubectl(blocker)

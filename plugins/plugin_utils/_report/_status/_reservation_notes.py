@@ -27,7 +27,7 @@ def build_notes(machines: Mapping[str, MachineSettings], *, reserves_by_default:
         name for name, machine in machines.items() if _is_unprotected(machine, reserves_by_default=reserves_by_default)
     ]
     if names:
-        what = f"no memory is reserved on {show_hosts(names)}, so pods can use all of it. Set {SETTING}: true; see docs/resources.md"
+        what = f"no memory is reserved on {show_hosts(names)}, so pods can use all of it. Set {SETTING}: true; see docs/settings.md#reserve-memory-and-cpu"
         yield {"category": NODES, "what": what, "setting": SETTING}
 
 

@@ -168,7 +168,7 @@ def check_volumes(facts: ClusterFacts) -> Iterator[StatusFinding]:
 def check_ended_pods(facts: ClusterFacts) -> Iterator[StatusFinding]:
     symptoms = _symptoms.get_symptoms(facts, _symptoms_model.ENDED_PODS)
     for finding in _build_findings(symptoms, "no controller replaces the ended pod {subjects}"):
-        yield dataclasses.replace(finding, what=f"{finding.what}. See docs/move.md#applications-do-not-return")
+        yield dataclasses.replace(finding, what=f"{finding.what}. See docs/maintenance.md#applications-do-not-return")
 
 
 def check_signing_requests(facts: ClusterFacts) -> Iterator[StatusFinding]:

@@ -20,9 +20,7 @@ deny_audit perm=any all : ftype=%scripts
 deny_audit perm=execute all : all
 allow perm=open all : all
 """
-[OF_THE_MANUAL] = [
-    block.text for block in pages.blocks(pages.DOCS / "hardened-hosts.md") if block.heading == "fapolicyd"
-]
+[OF_THE_MANUAL] = [block.text for block in pages.blocks(pages.DOCS / "hosts.md") if block.heading == "fapolicyd"]
 
 
 def find_denied(text, directory=BINARIES):
