@@ -3,7 +3,7 @@
 # After exit code 0 the host may be shut down. -e maintenance_bring_back=m2 ends the maintenance, also after a reinstall.
 # Meanwhile other runs and the etcd watcher leave the host alone, on each control node.
 # Usual variables: maintenance_take_out, maintenance_bring_back
-# Manual: docs/maintenance.md
+# Manual: docs/maintenance.md#take-the-host-out
 - name: Check which host is named
   hosts: localhost:all
   strategy: ansible.builtin.linear

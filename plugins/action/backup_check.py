@@ -51,7 +51,7 @@ EXTERNAL_KEYS = (
     "Make sure that you still have them after the loss of all hosts and of the control node. "
     "Then confirm that in the inventory, and run backup again: pki_archive_external_keys: {names}"
 )
-NO_VOLUMES = "The backup does not contain the data of {number} PersistentVolume{s}. Back that up separately: see docs/volumes.md."
+NO_VOLUMES = "The backup does not contain the data of {number} PersistentVolume{s}. Back that up separately: see docs/volumes.md#install-velero."
 NOT_LATEST = (
     "The snapshot {later} has a later time than the new one, so it counts as the latest. "
     "Correct the clock, or move that file away."

@@ -66,12 +66,17 @@ def _subject(name: str) -> str | None:
     return max(matches)[1] if matches else None
 
 
+def _is_folded(name: str) -> bool:
+    """Whether a variable only repeats a common one for its role. That of a copy belongs to another cluster."""
+    return name.endswith(tuple(f"_{suffix}" for suffix in FOLDED)) and not name.startswith("restore_copy_")
+
+
 def page(rows: Mapping[str, str]) -> str:
     """The whole page, given the table row of each variable."""
     patterns = [*COMMON, *" ".join([*SUBJECTS.values(), TEMPLATES, PLUMBING]).split()]
     if unused := [pattern for pattern in patterns if not any(fnmatchcase(name, pattern) for name in rows)]:
         raise ValueError(f"tests/gate/variable_page.py names variables that do not exist: {', '.join(unused)}")
-    names = sorted(name for name in rows if not name.endswith(tuple(f"_{suffix}" for suffix in FOLDED)))
+    names = sorted(name for name in rows if not _is_folded(name))
     templates, plumbing = ([name for name in names if _matching(name, patterns)] for patterns in (TEMPLATES, PLUMBING))
     others = [name for name in names if name not in (*COMMON, *templates, *plumbing)]
     if lost := [name for name in others if not _subject(name)]:

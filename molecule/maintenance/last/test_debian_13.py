@@ -1,4 +1,4 @@
-"""Both hosts go from Debian 12 to 13 by the steps of docs/workers.md."""
+"""Both hosts go from Debian 12 to 13 by the steps of docs/maintenance.md."""
 
 from __future__ import annotations
 

@@ -97,7 +97,7 @@ argument_specs:
         description:
           - Masters and etcd members that are lost for good. Set it for one run only.
           - A run then continues although the inventory lacks them, or although no master can confirm that the inventory and C(pki) are up to date.
-            See docs/team.md.
+            See docs/reference/automation.md#outdated-checkouts.
         type: list
         elements: str
         default: []
@@ -115,12 +115,12 @@ argument_specs:
       cluster_lock_majority:
         description:
           - Whether a run restarts etcd members and API servers only while it holds the run lock on a majority of the masters and members.
-          - Turn it off for one run, if most of them are unreachable and no other run is in progress. See docs/team.md.
+          - Turn it off for one run, if most of them are unreachable and no other run is in progress. See docs/reference/automation.md#run-lock.
         type: bool
         default: true
       cluster_lock_timeout:
         description:
-          - Seconds that C(backup), C(drill) and C(renew_certificates) wait for another run. With V(0) they are refused at once, like the other playbooks.
+          - Seconds that C(backup), C(drill), C(kubeconfig) and C(renew_certificates) wait for another run. With V(0) they are refused at once, like the other playbooks.
           - Their timers wait 12 hours, unless their arguments set this variable. See docs/team.md.
         type: int
         default: 1800

@@ -40,12 +40,12 @@ argument_specs:
         description:
           - Whether kubelet reserves memory, CPU and process IDs for the system, by the size and roles of its host.
           - See docs/settings.md#reserve-memory-and-cpu.
-          - By default V(true) in a new cluster, and V(false) in one that was adopted or built by an earlier version.
+          - By default V(true) in a new cluster, and V(false) in an adopted one. See docs/update.md#defaults-that-only-new-clusters-get.
         type: bool
       workers_graceful_shutdown:
         description:
           - Whether pods get 30 seconds to stop when their host shuts down.
-          - By default V(true) in a new cluster, and V(false) in one that was adopted or built by an earlier version.
+          - By default V(true) in a new cluster, and V(false) in an adopted one. See docs/update.md#defaults-that-only-new-clusters-get.
         type: bool
       workers_system_slice_template:
         description:
