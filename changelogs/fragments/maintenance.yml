@@ -5,3 +5,5 @@ bugfixes:
     ``status`` fails if etcd needs a member that is out for its quorum.
   - >-
     maintenance, restore - a node that is out stays cordoned through a ``restore``, and until its return is complete.
+  - >-
+    upgrade - it installs a host that a new machine has replaced. Halfway through a minor upgrade, every playbook refused such a master.

@@ -93,3 +93,17 @@ def test_older_collection_with_an_older_record_finishes_a_killed_upgrade(cluster
     cluster.playbook("site").ok()
     assert [has(cluster, name, NEW) for name in ("m1", "w0001")] == [True, True]
     assert cluster.playbook("upgrade").ok().changed == []
+
+
+def test_master_that_is_lost_halfway_through_a_minor_upgrade_is_installed_by_upgrade(tmp_path):
+    cluster = Cluster(tmp_path)
+    cluster.add_workers(1)
+    cluster.playbook("site").ok()
+    new = _component_table.versions(MINORS[1])["kubernetes"]
+    cluster.variables["cluster_version"] = new
+    # The masters get the new version, and the worker stays behind.
+    cluster.playbook("upgrade", "--limit=masters").ok()
+    cluster.host("m2").empty()
+    assert cluster.playbook("site").code != 0
+    cluster.playbook("upgrade").ok()
+    assert {cluster.host(name).versions()["kubernetes"] for name in ("m1", "m2", "m3", "w0001")} == {new}

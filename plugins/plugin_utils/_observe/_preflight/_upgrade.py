@@ -257,6 +257,7 @@ def check_health(
     """Return the health problems that prevent a version change, because the run does not repair them.
 
     The run does repair what an interrupted run left behind: components that are stopped, or still have to be restarted.
+    It also installs a host that is empty again.
 
     Args:
         cluster: the result of the module cluster_info; empty if it did not run.
@@ -282,7 +283,7 @@ def check_health(
             is_master = "kube-apiserver" in observations[name]["components"]
             alternative = "" if is_master else f" Or leave it out with --limit 'all:!{name}'."
             messages.append(
-                f"The node {name} is not ready: {node['reason']}. Repair it first: run with --limit {name} if the inventory has the correction.{alternative}"
+                f"The node {name} is not ready: {node['reason'].rstrip('.')}. Repair it first: run with --limit {name} if the inventory has the correction.{alternative}"
             )
     messages += [
         f"The etcd member {member['name'] or member['id']} is not healthy: {member['cause']}"
@@ -331,7 +332,10 @@ def is_api_repair(cluster: Mapping[str, Any], observations: Mapping[str, Observa
 
 
 def _is_repaired(observation: Optional[Observation], component: str) -> bool:
-    """Return whether this run will start the component, or finish a restart that was interrupted."""
+    """Return whether this run will install or start the component, or finish a restart that was interrupted."""
+    if observation and not observation["components"]:
+        # A new machine has replaced the host. Halfway through a minor upgrade, no other playbook can install it.
+        return True
     installed = _find_component(observation, component)
     return _is_stopped(observation, component) or bool(installed and installed.get("replaced"))
 

@@ -225,6 +225,13 @@ NOT_READY = {"name": "w1", "version": "v1.36.4", "ready": False, "reason": "kube
             ["member m1"],
             id="unhealthy etcd member",
         ),
+        pytest.param(
+            {"servers": {"m1": UNREACHABLE}, "nodes": [NOT_READY | {"name": "m1"}]},
+            {"members": [{"name": "m1", "id": "1", "healthy": False, "cause": "no"}]},
+            {"m1": {"components": {}}},
+            [],
+            id="master that is empty again, which the upgrade installs",
+        ),
         pytest.param({}, {"alarms": [{"alarm": "NOSPACE", "member": "1"}]}, {}, ["NOSPACE"], id="alarm of etcd"),
     ],
 )
