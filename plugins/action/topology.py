@@ -23,7 +23,7 @@ from ..plugin_utils._common._run_files import _run_folder
 from ..plugin_utils._operations._addons import _checks as _addon_checks
 from ..plugin_utils._plan._rollout import _runtime_rebuild
 from ..plugin_utils._plan._run import _decide, _model, _run_plan
-from ..plugin_utils._settings import _application_checks, _topology
+from ..plugin_utils._settings import _application_checks, _inventory_checks, _topology
 from ..plugin_utils._settings._hosts import (
     _cloud_names,
     _group_checks,
@@ -599,7 +599,7 @@ def _check_inventory(state: _CheckState) -> None:
     state.problems += _state_directory.check_pki_directory(settings, folder=state.state_directory)
     if not state.playbook.lacks_pki:
         state.problems += _ca_check.find_problems(state.store)
-    state.problems += _topology.find_problems(inventory)
+    state.problems += _inventory_checks.find_problems(inventory)
     state.report(_flag_checks.find_problems(inventory))
     state.report(_ineffective_settings.find_problems(inventory))
     state.report(_network_checks.find_ineffective(inventory))

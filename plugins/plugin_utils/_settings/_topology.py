@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import dataclasses
 import ipaddress
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ...module_utils import _component_table, _version
@@ -24,19 +24,18 @@ from ...module_utils._names import (
     parse_ipv6_address,
     to_node_name,
 )
-from ...module_utils._problem import Problem
 from .._common._facts._cluster_topology import Api, Expectations, Host, Network, Remote, Requirements, Topology
 from .._common._formats import _metrics_urls
 from .._common._plain import to_plain
 from . import _addon_table, _cluster_checks
-from ._hosts import _expulsion, _group_checks, _host_checks, _label_checks, _partial_answers, _pool_checks
+from ._hosts import _partial_answers, _pool_checks
 from ._model import Inventory
-from ._network import _isolation, _network, _network_checks, _ports
+from ._network import _isolation, _network, _ports
 from ._programs import _sandbox
 from ._sizes import _initial_defaults, _size_table
 from ._upstream import _repeated_flags
 from ._values import _further_images
-from ._versions import _version_checks, _versions
+from ._versions import _versions
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane:NoSchedule"
 LOOPBACK = "127.0.0.1"
@@ -52,19 +51,6 @@ CIPHER_SUITES = (
     "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256",
 )
 """A change, also of their order, restarts etcd, the control plane and all kubelets."""
-
-
-def find_problems(inventory: Inventory) -> Iterator[Problem]:
-    """Yield all errors in an inventory."""
-    yield from _group_checks.find_problems(inventory)
-    yield from _host_checks.find_problems(inventory)
-    yield from _expulsion.find_problems(inventory.hosts, inventory.expulsions)
-    yield from _label_checks.find_problems(inventory)
-    yield from _cluster_checks.find_problems(inventory)
-    yield from _network_checks.find_problems(inventory)
-    yield from _isolation.find_problems(inventory)
-    yield from _pool_checks.find_problems(inventory)
-    yield from _version_checks.check_package_names(inventory, addons=_addon_table.list_node_kinds(inventory))
 
 
 def build_topology(

@@ -103,7 +103,7 @@ def with_new_option(folder):
     declared = "      node_probe: {type: bool, default: false, description: [Whether it runs.]}\n      node_logs:\n"
     checkout.edit(collection, "roles/node/meta/argument_specs.yml", "      node_logs:\n", declared)
     driver = "cgroupDriver: \"{{ 'cgroupfs' if __workers_self.labels.gpu | default('') else 'systemd' }}\""
-    checkout.edit(collection, "roles/workers/vars/main/flags.yml", "cgroupDriver: systemd", driver)
+    checkout.edit(collection, "roles/workers/vars/main/kubelet.yml", "cgroupDriver: systemd", driver)
     return collection
 
 

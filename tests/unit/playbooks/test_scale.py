@@ -98,7 +98,7 @@ def find_unchanged(*arguments, **keywords):
 def test_alike_workers_agree_with_the_tasks_whatever_the_roles_read(cluster, tmp_path):
     """A role reads further keys, and nothing else is edited. The stand-in gives its verdict, and then the tasks compare all workers."""
     cluster.collection = checkout.copy(tmp_path / "checkout")
-    checkout.edit(cluster.collection, "roles/workers/vars/main/flags.yml", "cgroupDriver: systemd", NEW_READS)
+    checkout.edit(cluster.collection, "roles/workers/vars/main/kubelet.yml", "cgroupDriver: systemd", NEW_READS)
     checkout.append(
         cluster.collection,
         "plugins/plugin_utils/_plan/_run/_identical_workers.py",

@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from ansible_collections.quorate.kubernetes.plugins.action import certificates as action
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _inventory_checks, _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 from tests.templating import templar_with
@@ -133,7 +133,7 @@ def random_inventory(source: random.Random) -> Inventory:
 def test_host_gets_only_certificates_with_its_own_names(seed: int, tmp_path: Path) -> None:
     """Each host asks for the names of all hosts."""
     cluster = random_inventory(randomness(seed))
-    assert list(_topology.find_problems(cluster)) == []
+    assert list(_inventory_checks.find_problems(cluster)) == []
     topology = _topology.build_topology(cluster)
     control_node = ControlNode(tmp_path, asked_names=[*topology["hosts"]])
     api = {*topology["api"]["names"], *topology["api"]["addresses"]}
@@ -177,7 +177,7 @@ def test_malformed_host_name_is_converted_or_one_error(malformation: str) -> Non
     for _number in range(50):
         name = MALFORMATIONS[malformation](source, random_name(source))
         cluster = inventory({"masters": ["first"], "workers": [name]})
-        problems = list(_topology.find_problems(cluster))
+        problems = list(_inventory_checks.find_problems(cluster))
         if (
             name[0].isalnum()
             and ".." not in name

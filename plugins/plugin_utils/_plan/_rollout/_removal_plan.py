@@ -253,5 +253,8 @@ def _describe_volumes(request: RemovalRequest, state: ClusterState) -> tuple[lis
     lines = _volume_report.format_lines(state.volumes, request.hosts)
     if lines:
         loss = "The data of these volumes stays on the hosts, and no etcd snapshot has it. Their pods cannot move to another node:"
-        return [loss, *lines], f"Move the volumes that you need: see docs/volumes.md#move-a-local-volume. To confirm, {ABANDON_HINT}"
+        return [
+            loss,
+            *lines,
+        ], f"Move the volumes that you need: see docs/volumes.md#move-a-local-volume. To confirm, {ABANDON_HINT}"
     return [], ""

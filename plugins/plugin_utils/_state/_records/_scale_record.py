@@ -14,7 +14,7 @@ from ....module_utils._host import _abilities
 from ....module_utils._problem import Problem
 from ..._common import _local
 from ..._common._facts._cluster_topology import Topology
-from ..._settings import _record, _topology
+from ..._settings import _inventory_checks, _record
 from ..._settings._model import Inventory
 from ..._settings._programs import _flag_checks
 from ..._settings._sizes import _initial_defaults
@@ -110,4 +110,4 @@ def _with_pod_network(inventory: Inventory, network: str) -> Inventory:
 
 
 def _count_problems(inventory: Inventory) -> int:
-    return len([*_topology.find_problems(inventory), *_flag_checks.find_problems(inventory)])
+    return len([*_inventory_checks.find_problems(inventory), *_flag_checks.find_problems(inventory)])

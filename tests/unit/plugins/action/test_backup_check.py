@@ -117,5 +117,6 @@ def test_backup_says_that_it_lacks_the_data_of_volumes(tmp_path, monkeypatch, nu
     arguments |= {"snapshot": str(snapshot), "passphrase": PASSPHRASE, "archive": str(archive), "pki_directory": "pki"}
     backup_check.ActionModule.work(action, arguments, {"cluster_topology": {"directory": str(tmp_path)}})
     assert lines == [
-        f"The backup does not contain the data of {one} Back that up separately: see docs/volumes.md#install-velero." for one in said
+        f"The backup does not contain the data of {one} Back that up separately: see docs/volumes.md#install-velero."
+        for one in said
     ]

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from .....module_utils._problem import Problem
-from ...._settings import _topology
+from ...._settings import _inventory_checks
 from ...._settings._model import Inventory
 from ...._settings._programs import _flag_checks, _schema_checks
 from ...._settings._sizes import _initial_defaults
@@ -49,7 +49,7 @@ def build_inventory(
     schema_problems, _warnings = _schema_checks.check(inventory, pools={})
     problems = [
         *checked.problems,
-        *_topology.find_problems(inventory),
+        *_inventory_checks.find_problems(inventory),
         *_flag_checks.find_problems(inventory),
         *value_problems,
         *schema_problems,

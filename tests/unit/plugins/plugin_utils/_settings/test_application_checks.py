@@ -6,7 +6,10 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _application_checks, _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import (
+    _application_checks,
+    _inventory_checks,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._application_checks import (
     ADDRESSES,
     DIRECTORY,
@@ -24,7 +27,7 @@ def problems(**settings):
     given = inventory(**{"groups": DUAL["groups"], **settings})
     return {
         one.what
-        for one in _topology.find_problems(
+        for one in _inventory_checks.find_problems(
             dataclasses.replace(given, host_defaults={**DEFAULTS, **given.host_defaults})
         )
     }

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts.
     Topology,
     list_common_pool_kinds,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _inventory_checks, _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
 from tests.defaults import DEFAULTS
 
@@ -44,7 +44,7 @@ def inventory(
 
 def fact(*args: Any, **settings: Any) -> dict[str, Any]:
     cluster = inventory(*args, **settings)
-    assert list(_topology.find_problems(cluster)) == []
+    assert list(_inventory_checks.find_problems(cluster)) == []
     return _topology.build_topology(cluster)
 
 
@@ -402,27 +402,27 @@ def test_names_and_addresses_in_the_api_server_certificate() -> None:
     ],
 )
 def test_problems(settings: dict[str, Any], what: str) -> None:
-    result = [problem.what for problem in _topology.find_problems(inventory(**settings))]
+    result = [problem.what for problem in _inventory_checks.find_problems(inventory(**settings))]
     assert len(result) == 1, result
     assert result[0].startswith(what)
 
 
 @pytest.mark.parametrize("quota", [(8 << 30) + 1, -1])
 def test_etcd_quota_has_a_maximum(quota: int) -> None:
-    [problem] = _topology.find_problems(inventory(hosts={"m1": {"etcd_quota_bytes": quota}}))
+    [problem] = _inventory_checks.find_problems(inventory(hosts={"m1": {"etcd_quota_bytes": quota}}))
     assert problem.hosts == ("m1",)
     assert problem.what.startswith(f"etcd_quota_bytes is {quota}, but must be a number of bytes up to 8589934592")
 
 
 def test_flannel_mode_may_differ_between_nodes_unless_etcd_has_the_configuration() -> None:
     hosts = {"w1": {"flannel_mode": "iptables"}}
-    assert list(_topology.find_problems(inventory(hosts=hosts))) == []
-    [problem] = _topology.find_problems(inventory(hosts=hosts, flannel_store="etcd"))
+    assert list(_inventory_checks.find_problems(inventory(hosts=hosts))) == []
+    [problem] = _inventory_checks.find_problems(inventory(hosts=hosts, flannel_store="etcd"))
     assert problem.what.startswith("flannel_mode is not the same for all nodes")
 
 
 def test_flannel_store_must_be_the_same_for_all_nodes() -> None:
-    [problem] = _topology.find_problems(inventory(hosts={"w1": {"flannel_store": "etcd"}}))
+    [problem] = _inventory_checks.find_problems(inventory(hosts={"w1": {"flannel_store": "etcd"}}))
     assert problem.what.startswith("flannel_store is not the same for all nodes (w1: etcd; ")
     assert _topology.build_topology(inventory(flannel_store="etcd"))["flannel_store"] == "etcd"
     assert _topology.build_topology(inventory())["flannel_store"] == "kubernetes"
@@ -442,17 +442,17 @@ def test_fixed_settings() -> None:
 def test_etcd_flags_must_exist_in_its_version() -> None:
     """etcd does not start with an unknown flag."""
     flags = {"m1": {"etcd_flags": {"experimental-initial-corrupt-check": True}}}
-    assert list(_topology.find_problems(inventory(hosts=flags, cluster_version="1.36.4"))) == []
-    [problem] = _topology.find_problems(inventory(hosts=flags))
+    assert list(_inventory_checks.find_problems(inventory(hosts=flags, cluster_version="1.36.4"))) == []
+    [problem] = _inventory_checks.find_problems(inventory(hosts=flags))
     assert problem.hosts == ("m1",)
     assert "not known to etcd 3.7" in problem.what
-    assert list(_topology.find_problems(inventory(hosts={"w1": {"etcd_flags": {"nothing": 1}}}))) == [], (
+    assert list(_inventory_checks.find_problems(inventory(hosts={"w1": {"etcd_flags": {"nothing": 1}}}))) == [], (
         "no etcd runs there"
     )
 
 
 def test_invalid_etcd_version_is_reported_once() -> None:
-    [problem] = _topology.find_problems(
+    [problem] = _inventory_checks.find_problems(
         inventory(cluster_versions={"etcd": 3.7}, hosts={"m1": {"etcd_flags": {"nothing": 1}}})
     )
     assert "which is not a string: quote it" in problem.what
@@ -461,7 +461,9 @@ def test_invalid_etcd_version_is_reported_once() -> None:
 def test_problem_names_hosts_inside_the_pod_network() -> None:
     shares = {"node-cidr-mask-size": 32}
     result = list(
-        _topology.find_problems(inventory(cluster_pod_network="192.0.2.12/30", masters_controller_manager_flags=shares))
+        _inventory_checks.find_problems(
+            inventory(cluster_pod_network="192.0.2.12/30", masters_controller_manager_flags=shares)
+        )
     )
     assert [problem.hosts for problem in result] == [("m2", "m3", "w1", "w2")]
 
@@ -469,22 +471,26 @@ def test_problem_names_hosts_inside_the_pod_network() -> None:
 def test_firewall_networks_contain_all_hosts() -> None:
     """Only w1 filters. It would refuse m1, although m1 has no list itself."""
     networks = {"w1": {"node_firewall_networks": ["198.51.100.0/24", "192.0.2.12/30"]}}
-    [problem] = _topology.find_problems(inventory(hosts=networks))
+    [problem] = _inventory_checks.find_problems(inventory(hosts=networks))
     assert (problem.hosts, "node_firewall_networks of w1" in problem.what) == (("m1",), True)
 
 
 def test_endpoint_for_logs_is_required() -> None:
-    [problem] = _topology.find_problems(inventory(hosts={"w1": {"node_logs": True}}))
+    [problem] = _inventory_checks.find_problems(inventory(hosts={"w1": {"node_logs": True}}))
     assert (problem.hosts, problem.what) == (("w1",), "node_logs is true, but log_shipper_endpoint is empty")
     assert (
-        list(_topology.find_problems(inventory(node_logs=True, log_shipper_endpoint="https://logs.example.com:4318")))
+        list(
+            _inventory_checks.find_problems(
+                inventory(node_logs=True, log_shipper_endpoint="https://logs.example.com:4318")
+            )
+        )
         == []
     )
 
 
 def test_uploads_need_snapshots() -> None:
     settings = {"cluster_remote_member_settings": {"type": "s3"}}
-    [problem] = _topology.find_problems(inventory(**settings, etcd_snapshot_schedule=""))
+    [problem] = _inventory_checks.find_problems(inventory(**settings, etcd_snapshot_schedule=""))
     assert "no member saves snapshots" in problem.what
     hosts = _topology.build_topology(inventory(**settings, etcd_snapshot_schedule="daily"))["hosts"].values()
     assert {("etcd" in host["kinds"], "etcd_upload" in host["kinds"]) for host in hosts} == {
@@ -496,7 +502,7 @@ def test_uploads_need_snapshots() -> None:
 def test_all_problems_are_reported() -> None:
     groups = {"masters": ["m1"], "leaving_etcd": ["m1"]}
     cluster = inventory(groups, cluster_version="1.99.0", cluster_domain="-", cluster_api_port=70000)
-    assert len(list(_topology.find_problems(cluster))) == 5
+    assert len(list(_inventory_checks.find_problems(cluster))) == 5
 
 
 def test_leaving_hosts_are_listed_separately_with_their_addresses() -> None:
@@ -549,7 +555,7 @@ def test_moved_ports_are_not_checked() -> None:
 
 
 def test_domain_as_the_name_of_the_cluster_leads_to_its_variable():
-    [problem] = _topology.find_problems(inventory(cluster_name="cluster.local"))
+    [problem] = _inventory_checks.find_problems(inventory(cluster_name="cluster.local"))
     assert "cluster_domain" in problem.remedy
 
 

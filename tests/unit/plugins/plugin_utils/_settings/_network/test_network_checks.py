@@ -6,7 +6,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _inventory_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network_checks
 from tests.unit.plugins.plugin_utils._settings.test_topology import fact, inventory
 
@@ -70,7 +70,9 @@ def test_dual_stack_adds_a_family_and_changes_no_other_value():
     ids=str,
 )
 def test_each_mistake_gets_one_error(settings, words):
-    [error] = {f"{one.what}. {one.remedy}" for one in _topology.find_problems(inventory(**{**DUAL, **settings}))}
+    [error] = {
+        f"{one.what}. {one.remedy}" for one in _inventory_checks.find_problems(inventory(**{**DUAL, **settings}))
+    }
     assert words in error
 
 

@@ -8,7 +8,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _inventory_checks, _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _scale_record
 from tests.unit.plugins.plugin_utils._settings.test_topology import inventory
@@ -123,7 +123,7 @@ def test_record_of_an_earlier_format_opens_and_holds_no_safe_default_back(store,
     ids=str,
 )
 def test_etcd_for_events_that_cannot_work_is_refused(settings, named):
-    assert {named in problem.what for problem in _topology.find_problems(inventory(**settings))} == {True}
+    assert {named in problem.what for problem in _inventory_checks.find_problems(inventory(**settings))} == {True}
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _inventory_checks, _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
     _document,
@@ -31,7 +31,7 @@ def memory():
 def read(folder, **settings):
     found = inventory(container_runtime_name="containerd", **settings)
     found, problems = _version_record.with_versions(found, directory=str(folder), upgrades=False, hosts=found.hosts)
-    return found, [one.what for one in (*problems, *_topology.find_problems(found))]
+    return found, [one.what for one in (*problems, *_inventory_checks.find_problems(found))]
 
 
 def topology(folder, *, pool_kinds=(), **settings):
