@@ -55,7 +55,7 @@ def programs_of_the_control_node():
     found = {"ssh": "Ansible"}
     for path in ROOT.glob("plugins/**/*.py"):
         if path.relative_to(ROOT).parts[1] not in ("modules", "module_utils"):
-            names, file = programs_in(path.read_text("utf-8")), f"{path.parent.name}/{path.name}"
+            names, file = programs_in(path.read_text("utf-8")), "/".join(path.relative_to(ROOT).parts[2:])
             assert None not in names or file in COMPUTED, f"add the programs that {path} runs to COMPUTED"
             found |= dict.fromkeys([*filter(None, names), *COMPUTED.get(file, ())], file)
     return found

@@ -28,7 +28,7 @@ OWN_BUILD = {"artifacts_extra": {"kubernetes": {"official": False}}}
 SHOW_JUDGED = """
 import json, pathlib
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils import _ansible
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _reader
 
 

@@ -12,7 +12,6 @@ from ansible_collections.quorate.kubernetes.plugins.action import preflight
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import NODE_SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._observation_options import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
     ERROR,
@@ -20,6 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._prefl
     PreflightFinding,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import SETTINGS_FILE
 from tests import observations
 
 REQUIREMENTS = {
@@ -120,7 +120,7 @@ OBSERVED: dict[str, Any] = {
     "unmanaged_services": [],
     "kernel": {"cgroup": 2, "modules": True, "features": {}, "memory": 4 << 30, "memory_cgroup": True},
     "contents": {
-        SETTINGS: '{"cluster_domain": "cluster.local"}',
+        SETTINGS_FILE: '{"cluster_domain": "cluster.local"}',
         NODE_SETTINGS: '{"Network": "10.244.0.0/16", "Backend": {"Type": "vxlan"}}',
     },
 }
@@ -211,8 +211,8 @@ def test_errors_of_hosts(
     "contents",
     [
         pytest.param({}, id="new host"),
-        pytest.param({SETTINGS: "{", NODE_SETTINGS: "{"}, id="damaged files"),
-        pytest.param({SETTINGS: "5", NODE_SETTINGS: "5"}, id="files with other content"),
+        pytest.param({SETTINGS_FILE: "{", NODE_SETTINGS: "{"}, id="damaged files"),
+        pytest.param({SETTINGS_FILE: "5", NODE_SETTINGS: "5"}, id="files with other content"),
     ],
 )
 def test_missing_or_damaged_settings_are_not_compared(contents: dict[str, str]) -> None:

@@ -7,13 +7,13 @@ import ipaddress
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _netlink, _overlaps
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._observation_options import SETTINGS
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _overlap_findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
     ERROR,
     WARNING,
     PreflightFacts,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import SETTINGS_FILE
 from tests import observations
 
 ADDRESS = "192.0.2.1"
@@ -57,10 +57,10 @@ def check(*lines, components=(), is_own=False, **facts):
     ],
 )
 def test_overlap_stops_a_new_cluster_and_warns_a_running_one(line, variable):
-    [error] = check(line, witnesses={"m1": {SETTINGS: ""}})
+    [error] = check(line, witnesses={"m1": {SETTINGS_FILE: ""}})
     assert (error.severity, error.hosts, error.text.split()[0]) == (ERROR, ("w1",), variable)
     assert error.text.count(line.split()[-1]) == 1
-    for cluster in ({"components": ["kubelet"]}, {"witnesses": {"m1": {SETTINGS: "{}"}}}, {"restores": True}):
+    for cluster in ({"components": ["kubelet"]}, {"witnesses": {"m1": {SETTINGS_FILE: "{}"}}}, {"restores": True}):
         assert [finding.severity for finding in check(line, **cluster)] == [WARNING]
 
 

@@ -152,7 +152,7 @@ def test_records_give_the_defaults_and_do_not_refuse_the_directory(open_store):
         ({}, {"coredns-1053": ".:1053 {"}, {"dns_port": 53}),
         ({}, {"coredns-53": ".:53 {"}, {}),
         ({_master_files.KUBELET_CONFIG: "kubeReserved:\n  cpu: 1\n"}, None, {}),
-        ({_master_files.SETTINGS: json.dumps({"cluster_pod_network": "10.244.0.0/16"})}, None, {}),
+        ({_master_files.SETTINGS_FILE: json.dumps({"cluster_pod_network": "10.244.0.0/16"})}, None, {}),
         (
             {_master_files.API_SERVER_UNIT: "--max-requests-inflight=440 --shutdown-delay-duration=5s"},
             None,
