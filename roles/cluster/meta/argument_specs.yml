@@ -120,7 +120,8 @@ argument_specs:
         default: true
       cluster_lock_timeout:
         description:
-          - Seconds that C(backup), C(drill), C(kubeconfig) and C(renew_certificates) wait for another run. With V(0) they are refused at once, like the other playbooks.
+          - Seconds that C(backup), C(drill), C(kubeconfig) and C(renew_certificates) wait for another run.
+          - With V(0) they are refused at once, like the other playbooks.
           - Their timers wait 12 hours, unless their arguments set this variable. See docs/team.md.
         type: int
         default: 1800

@@ -30,7 +30,8 @@ NEW = {"addons_ingress": True, "cluster_versions": {"gateway_api": "1.6.99", "tr
 # It stands for the action addons, which needs a cluster.
 ACTION = """
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _bundle_needs, _crd_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _crd_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _bundle_needs
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):

@@ -26,7 +26,7 @@ CONTAINERS = [{"name": "main", "image": "registry.invalid/main"}]
 # Without the playbook site, no plan says that this run manages the add-ons.
 PLAN_ACTION = """
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _run_folder
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
 
 class ActionModule(ActionBase):
@@ -39,7 +39,7 @@ class ActionModule(ActionBase):
 # What a plan file signs.
 DIGESTS_ACTION = """
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _journal
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):

@@ -283,7 +283,8 @@ def check_health(
             is_master = "kube-apiserver" in observations[name]["components"]
             alternative = "" if is_master else f" Or leave it out with --limit 'all:!{name}'."
             messages.append(
-                f"The node {name} is not ready: {node['reason'].rstrip('.')}. Repair it first: run with --limit {name} if the inventory has the correction.{alternative}"
+                f"The node {name} is not ready: {node['reason'].rstrip('.')}. "
+                f"Repair it first: run with --limit {name} if the inventory has the correction.{alternative}"
             )
     messages += [
         f"The etcd member {member['name'] or member['id']} is not healthy: {member['cause']}"
