@@ -163,15 +163,16 @@ TRUSTING_POOL = {**POOL, "settings": {"node_trusted_cas": make_ca("Example Proxy
 
 
 @pytest.mark.parametrize(
-    ("release", "pools"),
+    ("release", "pools", "restarted"),
     [
-        ("2195d259", {"web": POOL}),
-        ("ec3db900", {"web": POOL, "private": TRUSTING_POOL}),
-        ("4b74339d", {"web": POOL, "private": TRUSTING_POOL}),
+        # The metrics proxy of these two has another script.
+        ("2195d259", {"web": POOL}, {"metrics-proxy"}),
+        ("ec3db900", {"web": POOL, "private": TRUSTING_POOL}, {"metrics-proxy"}),
+        ("4b74339d", {"web": POOL, "private": TRUSTING_POOL}, set()),
     ],
 )
-def test_run_restarts_only_the_approver_and_adds_the_pod_firewall_in_a_cluster_with_all_options(
-    tmp_path, release, pools
+def test_run_restarts_only_changed_scripts_and_adds_the_pod_firewall_in_a_cluster_with_all_options(
+    tmp_path, release, pools, restarted
 ):
     cluster = Cluster(tmp_path)
     for name, runtime in zip(cluster.add_workers(2), ("crio", "docker")):
@@ -201,7 +202,7 @@ def test_run_restarts_only_the_approver_and_adds_the_pod_firewall_in_a_cluster_w
     assert {host for host, module, _arguments in run.calls if module == "timer"} <= set(cluster.groups["masters"])
     assert [given for _host, module, given in run.calls if module == "node" and given.get("state") == "drained"] == []
     after = read_components(cluster)
-    assert after.items() >= components.items()
+    assert {component for (name, component), unit in components.items() if after[name, component] != unit} == restarted
     nodes = {**cluster.groups["masters"], **cluster.groups["workers"]}
     assert after.keys() - components.keys() == {(name, "pod-firewall") for name in nodes}
     for name in cluster.groups["workers"]:
