@@ -83,7 +83,8 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "mask": {"type": "str", "no_log": True},
     "namespace": {"type": "str", "default": ""},
     "references": {"type": "str"},
-    "steps": {"type": "str", "no_log": True},
+    # HostModule logs no argument. With no_log, Ansible would send each batch back, and search all output for it.
+    "steps": {"type": "str"},
     "wait_timeout": {"type": "int", "default": 300},
 }
 

@@ -65,7 +65,8 @@ from ..module_utils._objects._model import RestoreError
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "api_server": {"type": "path", "required": True},
-    "contents": {"type": "str", "required": True, "no_log": True},
+    # HostModule logs no argument. With no_log, Ansible would send each batch back, and search all output for it.
+    "contents": {"type": "str", "required": True},
     "etcd": {"type": "path", "required": True},
     "flags": {"type": "list", "elements": "str", "default": []},
     "mask": {"type": "str", "required": True, "no_log": True},
