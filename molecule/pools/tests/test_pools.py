@@ -203,7 +203,7 @@ def test_status_and_inventory_know_the_nodes(reader, site):
     # The key of the lab stands for the one that a cloud would add.
     pinged = reader.replacing({"-m ping": f"-m ping -e @{SETTINGS}"}).follow("ping-pool")
     assert sorted(re.findall(r"(?m)^(\S+) \| SUCCESS", pinged.output)) == ["web-1", "web-2"]
-    listed = json.loads(reader.type("ansible-inventory -i machines.pools.yml --list").output)
+    listed = json.loads(reader.type("ansible-inventory -i machines.pools.yml --list 2>/dev/null").output)
     assert (listed["pool_web"]["hosts"], listed["pool_full"]["hosts"]) == (["web-1", "web-2"], ["full-1"])
     assert site.addresses()["web-2"] in str(listed["_meta"]["hostvars"]["web-2"]["ansible_host"])
 
