@@ -13,3 +13,9 @@
   ansible.builtin.debug:
     msg: "{{ remove_expelled.report }}"
   when: remove_compromised | bool
+
+- name: Repeat in the summary what to rotate
+  quorate.kubernetes.summary:
+    next: "{{ remove_expelled.report }}"
+    state: noted
+  when: remove_compromised | bool

@@ -8,11 +8,6 @@
     state: absent
   when: remove_plan.deleted | length > 0
 
-- name: Report again what to rotate
-  ansible.builtin.debug:
-    msg: "{{ remove_expelled.report }}"
-  when: remove_compromised | bool
-
 - name: Note what to change in the inventory
   quorate.kubernetes.summary:
     next:
