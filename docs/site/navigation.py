@@ -15,7 +15,7 @@ from tests.gate import moved
 CHILDREN = {
     "docs/reference/roles": "/roles/*/README",
     "docs/reference/modules": "/modules/*",
-    "docs/architecture": "/plugins/*/*/README",
+    "docs/architecture": "/plugins/**/README",
     "CONTRIBUTING": "/lab/README",
 }
 REDIRECT = '<!DOCTYPE html>\n<meta http-equiv="refresh" content="0; url={0}">\n<title>Moved</title>\n<a href="{0}">This page has moved.</a>\n'
