@@ -53,10 +53,7 @@ def observe(server: str) -> dict[str, Any]:
 
 def _fetch_all(client: _client.Client, resource: _client.Resource) -> list[dict[str, Any]]:
     path = _client.ApiPath.parse(f"{resource.prefix}/{resource.plural}")
-    items: list[dict[str, Any]] = []
-    for page in _client.list_pages(client, path, size=200):
-        items.extend(page.get("items") or ())
-    return items
+    return list(_client.iterate_objects(client, path, size=200))
 
 
 def _fetch_system_object(client: _client.Client, resource: _client.Resource, name: str) -> dict[str, Any]:
