@@ -18,8 +18,8 @@ from ..plugin_utils._common._facts import _observation
 from ..plugin_utils._common._run_files import _implied_changes, _journal
 from ..plugin_utils._define import _component_definitions
 from ..plugin_utils._plan._etcd import _damage_plan
-from ..plugin_utils._plan._rollout import _runtime_rebuild
 from ..plugin_utils._report import _progress, _restarts
+from ..plugin_utils._settings._hosts import _runtime_rebuild
 from ..plugin_utils._settings._variables import _templates
 
 

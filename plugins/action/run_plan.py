@@ -22,7 +22,7 @@ from ..plugin_utils._common._plain import to_plain
 from ..plugin_utils._common._run_files import _journal
 from ..plugin_utils._observe._connections import _paths
 from ..plugin_utils._observe._preflight import _network_policies
-from ..plugin_utils._plan._rollout import _rollout_plan, _runtime_rebuild
+from ..plugin_utils._plan._rollout import _rollout_plan
 from ..plugin_utils._plan._run import (
     _decide,
     _host_plans,
@@ -36,7 +36,8 @@ from ..plugin_utils._plan._run import (
     _steps,
     _upgrade_scope,
 )
-from ..plugin_utils._settings._hosts import _addresses, _identity, _maintenance
+from ..plugin_utils._settings._hosts import _addresses, _identity, _maintenance, _runtime_rebuild
+from ..plugin_utils._settings._playbook import Playbook
 from ..plugin_utils._state._records import _inventory_records, _memory
 
 MAX_SHOWN_ADDRESSES = 10
@@ -61,7 +62,7 @@ class Planner:
 
     def begin(self, _former: _model.Plan) -> _model.Plan:
         """Begin a new plan. In the playbooks of the collection, the module topology does this."""
-        playbook = _model.Playbook(leaves_out=self._arguments["leaves_out"])
+        playbook = Playbook(leaves_out=self._arguments["leaves_out"])
         return _decide.begin_plan(self._topology, self._task_vars["groups"], playbook)
 
     def survey_hosts(self, plan: _model.Plan) -> _model.Plan:
@@ -126,7 +127,7 @@ class Planner:
         unreachable = {*absent, *_memory.read().silent}
         return _decide.plan_connections(self._topology, new, observed=observations, unreachable=unreachable)
 
-    def _read_nodes_to_rebuild(self, playbook: _model.Playbook, observations: Mapping[str, Observation]) -> list[str]:
+    def _read_nodes_to_rebuild(self, playbook: Playbook, observations: Mapping[str, Observation]) -> list[str]:
         named = _runtime_rebuild.read_names(self._task_vars)
         if named and playbook.name != "site" and named != [playbook.brings_back]:
             raise _base.Refused(
@@ -212,7 +213,7 @@ class Planner:
             if name in renewing:
                 plans[name] = _host_plans.with_new_pods(plans[name], observation)
             if name in plan.survey.rebuild_runtime:
-                plans[name] = _runtime_rebuild.add_to_plan(plans[name])
+                plans[name] = _rollout_plan.add_runtime_rebuild(plans[name])
             if _host_plans.ETCD in results and results[_host_plans.ETCD]["also"]["store_network"]:
                 store_network.append(name)
         drain = self._arguments["drain"] or plan.cluster.playbook.drains

@@ -21,8 +21,7 @@ from ..plugin_utils._common import _ansible, _awx, _inventory_sources, _local
 from ..plugin_utils._common._facts._cluster_topology import Remote
 from ..plugin_utils._common._run_files import _run_folder
 from ..plugin_utils._operations._addons import _checks as _addon_checks
-from ..plugin_utils._plan._rollout import _runtime_rebuild
-from ..plugin_utils._plan._run import _decide, _model, _run_plan
+from ..plugin_utils._plan._run import _decide, _run_plan
 from ..plugin_utils._settings import _application_checks, _inventory_checks, _topology
 from ..plugin_utils._settings._hosts import (
     _cloud_names,
@@ -32,10 +31,12 @@ from ..plugin_utils._settings._hosts import (
     _other_tools,
     _partial_answers,
     _pool_checks,
+    _runtime_rebuild,
 )
 from ..plugin_utils._settings._manifests import _inventory_check
 from ..plugin_utils._settings._model import GROUPS, Inventory
 from ..plugin_utils._settings._network import _dns_port, _network_checks
+from ..plugin_utils._settings._playbook import Playbook
 from ..plugin_utils._settings._programs import _flag_checks, _ineffective_settings, _partial_values, _schema_checks
 from ..plugin_utils._settings._variables import (
     _drain_settings,
@@ -69,7 +70,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
         "type": "dict",
         "default": {},
         "options": {
-            field.name: {"type": field.type, "default": field.default} for field in dataclasses.fields(_model.Playbook)
+            field.name: {"type": field.type, "default": field.default} for field in dataclasses.fields(Playbook)
         },
     },
     "provisional": {"type": "bool", "default": False},
@@ -166,8 +167,8 @@ class _CheckState:
         self.warnings += format_warnings(tolerated, all_hosts=self.inventory.hosts)
 
     @property
-    def playbook(self) -> _model.Playbook:
-        playbook = _model.Playbook(**self.arguments["playbook"])
+    def playbook(self) -> Playbook:
+        playbook = Playbook(**self.arguments["playbook"])
         if self.inventory.trial.keeps_nodes:
             playbook = dataclasses.replace(playbook, drains=False, renews_pods=False, tests_canaries=False)
         if self.inventory.trial.request == _trial.ROLLBACK:
@@ -181,12 +182,12 @@ def _list_other_passphrases(parsed: _reader.ParsedInventory, arguments: Mapping[
 
     Whoever knows a former passphrase could have written an archive with it.
     """
-    playbook = _model.Playbook(**arguments["playbook"])
+    playbook = Playbook(**arguments["playbook"])
     return _ca_check.list_passphrases(parsed.settings) if playbook.changes_passphrases else []
 
 
 def _makes_copy(inventory: Inventory, arguments: Mapping[str, Any]) -> bool:
-    if not inventory.masters or not _model.Playbook(**arguments["playbook"]).replaces_etcd:
+    if not inventory.masters or not Playbook(**arguments["playbook"]).replaces_etcd:
         return False
     return bool(inventory.get_variable(inventory.masters[0], "restore_copy_of", ""))
 

@@ -389,3 +389,11 @@ def split_into_batches(hosts: Sequence[str], size: str, *, canaries: Sequence[st
     others = [host for host in hosts if host not in first]
     later_batches = [others[start : start + count] for start in range(0, len(others), count)]
     return [[host] for host in first] + later_batches
+
+
+def add_runtime_rebuild(plan: HostPlan) -> HostPlan:
+    """Return the plan of a host with a rebuild of its container runtime added.
+
+    kubelet is marked for a restart even if it is down, because only the play that restarts nodes terminates pods.
+    """
+    return dataclasses.replace(plan, node={**plan.node, "kubelet": _plan.RESTART}, rebuilds_runtime=True)

@@ -23,6 +23,7 @@ from ..._common._facts._cluster_topology import API_COMPONENTS, Host, Topology, 
 from ..._observe._connections import _paths
 from ..._observe._preflight import _fitness, _network_findings, _upgrade
 from ..._settings._model import GROUPS, LEAVING, LEAVING_ETCD
+from ..._settings._playbook import Playbook
 from ..._state._pki import _pool_secrets
 from .._etcd._bootstrap_plan import BOOTSTRAP
 from .._rollout import _rollout_plan
@@ -35,7 +36,7 @@ LEFT_OUT_SHARE = 10
 """A run goes on without one in so many workers. If more fail, the cause is likely one that all have."""
 
 
-def begin_plan(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _model.Playbook) -> _model.Plan:
+def begin_plan(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: Playbook) -> _model.Plan:
     """Return a new plan. What was decided for an earlier topology does not count any more."""
     cluster = group_hosts(topology, groups, playbook)
     pipeline = topology["pipeline"]
@@ -50,9 +51,7 @@ def _merge_hosts(*host_lists: Iterable[str]) -> list[str]:
     return list(dict.fromkeys(itertools.chain(*host_lists)))
 
 
-def group_hosts(
-    topology: Topology, groups: Mapping[str, Sequence[str]], playbook: _model.Playbook
-) -> _model.ClusterHosts:
+def group_hosts(topology: Topology, groups: Mapping[str, Sequence[str]], playbook: Playbook) -> _model.ClusterHosts:
     """Sort the hosts of the topology into the lists that plays need before any host is observed."""
     essential_hosts = {*topology["masters"], *topology["etcd"], *topology["etcd_spares"]}
     lock = _merge_hosts(topology["masters"], topology["etcd"])
@@ -95,7 +94,7 @@ def group_hosts(
     )
 
 
-def select_in_maintenance(topology: Topology, playbook: _model.Playbook) -> list[str]:
+def select_in_maintenance(topology: Topology, playbook: Playbook) -> list[str]:
     """Return the hosts that a playbook leaves alone, because they are out for maintenance."""
     if playbook.ignores_maintenance:
         return []

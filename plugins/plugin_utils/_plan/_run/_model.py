@@ -14,34 +14,11 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..._settings._playbook import Playbook
 from .._rollout._rollout_plan import HostPlan
 
 Hosts = Sequence[str]
 """Names in the inventory, in the order of the play."""
-
-
-@dataclasses.dataclass(frozen=True)
-class Playbook:
-    """What a playbook says about itself, in C(__cluster_playbook)."""
-
-    name: str = ""  # in its plan files; empty if it has none
-    drains: bool = False  # whether upgrade_drain decides about drains, and not workers_drain
-    fits_window: bool = False  # whether it begins no host after cluster_window_end
-    leaves_out: bool = False  # whether it goes on without a few workers that fail
-    renews_pods: bool = False  # whether it replaces outdated pods, on the nodes that it may drain
-    manages_addons: bool = False  # whether it applies addons_extra, and deletes add-ons
-    upgrades: bool = False  # whether packages that the inventory does not name get newer defaults
-    tests_canaries: bool = False  # whether it tests a canary that an earlier run has left, before other workers change
-    keeps_etcd: bool = False  # whether the members of etcd stay as they are
-    replaces_etcd: bool = False  # whether it replaces their data
-    changes_passphrases: bool = False  # whether rotate_former_passphrases also open keys and archives
-    lacks_pki: bool = False  # whether the cluster runs although its pki is missing or cannot be opened
-    ignores_maintenance: bool = False  # whether it treats a host that is out for maintenance like any other
-    needs_all_hosts: bool = False  # whether it is refused while a host is out for maintenance
-    needs_all_members: bool = False  # likewise, while a member of etcd is
-    takes_out: str = ""  # the host that it takes out for maintenance
-    brings_back: str = ""  # the host whose maintenance it ends
-    waits_for_lock: bool = False  # whether it waits for another run, for cluster_lock_timeout
 
 
 @dataclasses.dataclass(frozen=True)
@@ -52,7 +29,7 @@ class ClusterHosts:
     Only C(lock), C(witnesses) and C(inventory) have the hosts of C(in_maintenance).
     """
 
-    playbook: Playbook = Playbook()
+    playbook: Playbook = dataclasses.field(default_factory=Playbook)
     hosts: Hosts = ()  # all but unused spares
     etcd: Hosts = ()
     masters: Hosts = ()

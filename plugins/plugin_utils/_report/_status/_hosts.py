@@ -16,7 +16,7 @@ from ....module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
 from ....module_utils._problem import show_hosts
 from ..._action._contact_causes import ContactProblem
 from ..._observe._preflight import _fitness
-from ..._plan._rollout import _runtime_rebuild
+from ..._settings._hosts import _runtime_rebuild
 from . import _pod_network
 from ._control_plane import describe_fault_tolerance
 from ._model import ClusterFacts, HostState

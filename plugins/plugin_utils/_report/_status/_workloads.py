@@ -12,7 +12,7 @@ from ....module_utils._components import _runtime_damage
 from ....module_utils._problem import show_hosts
 from ....module_utils._symptoms import _model as _symptoms_model
 from ....module_utils._symptoms._model import Symptom
-from ..._plan._rollout import _runtime_rebuild
+from ..._settings._hosts import _runtime_rebuild
 from . import _dns_path, _symptoms
 from ._model import ClusterFacts
 from ._terms import (

@@ -20,6 +20,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._prefl
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import SETTINGS_FILE
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._playbook import Playbook
 from tests import observations
 
 REQUIREMENTS = {
@@ -231,7 +232,7 @@ def test_versions_are_compared_only_if_requested() -> None:
 def test_override_of_a_wanted_component_stops_only_the_playbooks_that_apply_the_inventory(
     playbook, stops, capsys
 ) -> None:
-    _run_plan.save(_model.Plan(cluster=_model.ClusterHosts(playbook=_model.Playbook(name=playbook))))
+    _run_plan.save(_model.Plan(cluster=_model.ClusterHosts(playbook=Playbook(name=playbook))))
     result = run(
         w1={
             "overrides": {
@@ -259,7 +260,7 @@ def test_override_of_a_wanted_component_stops_only_the_playbooks_that_apply_the_
     ],
 )
 def test_directory_with_the_data_of_pods_changes_only_with_a_rebuild(observed, rebuilt, takes_out, advice) -> None:
-    cluster = _model.ClusterHosts(playbook=_model.Playbook(takes_out=takes_out))
+    cluster = _model.ClusterHosts(playbook=Playbook(takes_out=takes_out))
     _run_plan.save(_model.Plan(cluster=cluster, survey=_model.Survey(nodes_to_compare=["w1"], rebuild_runtime=rebuilt)))
     w1 = TOPOLOGY["hosts"]["w1"]
     expects = {**w1["expects"], "data_directories": {"root": "/data", "root-dir": "/var/lib/kubelet"}}

@@ -6,7 +6,8 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._playbook import Playbook
 from tests import observations
 from tests.observations import NETWORK
 
@@ -37,7 +38,7 @@ def test_reset_also_finds_hosts_that_are_not_in_use():
     cluster = _decide.group_hosts(
         TOPOLOGY,
         {"masters": ["m2", "m1"], "etcd": ["m1", "replaced"], "etcd_spares": ["s1"], "web": ["web1"]},
-        _model.Playbook(),
+        Playbook(),
     )
     assert (cluster.inventory, cluster.hosts, cluster.hooks) == (
         ["m2", "m1", "replaced", "s1"],

@@ -6,7 +6,8 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._rollout_plan import HostPlan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _maintenance_guards, _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _maintenance_guards
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._playbook import Playbook
 from tests import observations
 
 SINCE = "2026-11-21T12:00:00Z"
@@ -42,7 +43,7 @@ def build_topology(*out):
 
 
 def group_hosts(*out, **playbook):
-    return _decide.group_hosts(build_topology(*out), {}, _model.Playbook(**playbook))
+    return _decide.group_hosts(build_topology(*out), {}, Playbook(**playbook))
 
 
 def test_host_that_is_out_is_in_no_play_but_counts_for_the_lock():

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _runtime_rebuild
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._runtime_rebuild import VARIABLE
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _runtime_rebuild
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts._runtime_rebuild import VARIABLE
 
 
 @pytest.mark.parametrize(

@@ -5,16 +5,13 @@
 
 from __future__ import annotations
 
-import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ....module_utils import _component_table
 from ....module_utils._components import _runtime_damage
-from ....module_utils._components._plan import RESTART
 from ....module_utils._problem import Problem, show_hosts
-from ..._settings._values import _text_values
-from ._rollout_plan import HostPlan
+from .._values import _text_values
 
 VARIABLE = "container_runtime_rebuild"
 
@@ -65,11 +62,3 @@ def check(
     elif unknown:
         what = f"{VARIABLE} has {show_hosts(unknown)}, but the inventory has no such master or worker"
         yield Problem(place="all hosts", what=what, remedy=f"Name one of {show_hosts(nodes)}")
-
-
-def add_to_plan(plan: HostPlan) -> HostPlan:
-    """Return the plan of a host with the rebuild added.
-
-    kubelet is marked for a restart even if it is down, because only the play that restarts nodes terminates pods.
-    """
-    return dataclasses.replace(plan, node={**plan.node, "kubelet": RESTART}, rebuilds_runtime=True)
