@@ -9,7 +9,8 @@ import glob
 import os
 import re
 import shlex
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any
 
 from ...module_utils._problem import Problem
 from . import _ansible
@@ -58,6 +59,19 @@ def check_snapshots(cluster_directory: str, *, sources: Iterable[str]) -> list[P
             remedy="Name the inventory by its file, as in -i inventory/hosts.yml. "
             "Or set ignore_patterns in ansible.cfg, see docs/get-started.md#make-runs-faster-and-quieter",
         )
+    ]
+
+
+def explain_warnings(pki: str, variables: Mapping[str, Mapping[str, Any]], *, sources: Iterable[str]) -> list[str]:
+    """Name the cure for the warnings of Ansible about each file in C(pki), if C(-i) names the directory around it."""
+    if not os.path.isdir(pki) or not is_read_as_inventory(pki, sources=sources):
+        return []
+    files = sorted({str(host_variables.get("inventory_file")) for host_variables in variables.values()})
+    options = format_options([file for file in files if os.path.isfile(file)])
+    return [
+        f"Ansible has tried to read the files in {pki} as inventory, which causes its warnings above. "
+        f"Name the inventory file instead of its directory: {options}. "
+        "Or set ignore_patterns in ansible.cfg, see docs/get-started.md#make-runs-faster-and-quieter."
     ]
 
 

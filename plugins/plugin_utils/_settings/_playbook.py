@@ -1,11 +1,16 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: what a playbook says about itself."""
+"""Private to quorate.kubernetes: what a playbook says about itself, and the options that it refuses."""
 
 from __future__ import annotations
 
 import dataclasses
+from collections.abc import Collection
+
+from ...module_utils._problem import Effect, Problem
+from .._common import _ansible
+from ._model import Inventory
 
 
 @dataclasses.dataclass(frozen=True)
@@ -30,3 +35,20 @@ class Playbook:
     takes_out: str = ""  # the host that it takes out for maintenance
     brings_back: str = ""  # the host whose maintenance it ends
     waits_for_lock: bool = False  # whether it waits for another run, for cluster_lock_timeout
+
+
+def check_limit() -> list[Problem]:
+    limit = _ansible.get_command_line().get("subset")
+    if limit is None or limit.strip(", "):
+        return []
+    what = "it is empty, as from an environment variable that is not set. Ansible would take all hosts"
+    return [Problem(what, "Name the hosts, or leave the option out", place="--limit")]
+
+
+def check_window(playbook: Playbook, inventory: Inventory, *, extra: Collection[str]) -> list[Problem]:
+    """A window in the inventory is meant for other playbooks. One on the command line is meant for this run."""
+    if playbook.fits_window or "cluster_window_end" not in extra or not inventory.get_setting("cluster_window_end"):
+        return []
+    what = "cluster_window_end has no effect on this playbook"
+    remedy = "Leave it out. Only upgrade and reboot end with a window"
+    return [Problem(what, remedy, place="the command line", effect=Effect.INEFFECTIVE)]

@@ -16,7 +16,7 @@ from ....module_utils._kubernetes import _pod_security
 from ....module_utils._kubernetes._manifests_plan import ObjectIdentity, identify
 from ..._action import _base
 from ..._settings._addon_table import BUILT_IN, EXTRA, Addon
-from ..._settings._manifests import _inventory_check, _reader
+from ..._settings._manifests import _manifest_variables, _reader
 from ..._settings._manifests._model import InputNames, Manifest, ManifestSource
 from ..._settings._values import _text_values
 from ..._settings._values._value_reader import VariableError
@@ -143,7 +143,7 @@ class AddonVariables:
         extra = _rows.parse_extra_addons(self._read_structure(EXTRA))
         addons = _rows.sort_addons(built_in + extra)
         objects = {addon.name: self._add_definitions(addon, self.read_objects(addon)) for addon in addons}
-        wanted = arrange_objects(addons, objects, self._read_variables(_inventory_check.GENERAL_VARIABLES))
+        wanted = arrange_objects(addons, objects, self._read_variables(_manifest_variables.GENERAL_VARIABLES))
         lines = list(find_conflicts(wanted))
         if lines:
             raise _base.Refused("\n".join(["No add-on was changed, because two of them have the same object:", *lines]))
@@ -162,8 +162,8 @@ class AddonVariables:
 
     def read_network_and_cloud_objects(self) -> list[Manifest]:
         """Return the objects of the CNI and of the cloud controller manager."""
-        network_objects = self._read_variables(_inventory_check.NETWORK_VARIABLES)
-        cloud_objects = self._read_variables(_inventory_check.CLOUD_VARIABLES)
+        network_objects = self._read_variables(_manifest_variables.NETWORK_VARIABLES)
+        cloud_objects = self._read_variables(_manifest_variables.CLOUD_VARIABLES)
         return network_objects + cloud_objects
 
     def read_pod_security(self, wanted: WantedAddons) -> dict[str, str]:

@@ -16,7 +16,7 @@ from ansible.errors import AnsibleError
 from ....module_utils import _redaction
 from ..._common._plain import to_plain
 from ..._settings import _addon_table
-from ..._settings._manifests import _inventory_check, _reader
+from ..._settings._manifests import _manifest_variables, _reader
 from ..._settings._values import _text_values, _value_types
 from ..._settings._values._value_reader import VariableError
 from ..._settings._variables import _expressions
@@ -41,8 +41,8 @@ PUBLIC_KEYS = frozenset(
 )
 """Keys in secret variables whose values also occur in harmless messages."""
 
-MANIFEST_TEXT_VARIABLES = {names.text for names in _inventory_check.MANIFEST_VARIABLES}
-MANIFEST_FILE_VARIABLES = {names.files for names in _inventory_check.MANIFEST_VARIABLES}
+MANIFEST_TEXT_VARIABLES = {names.text for names in _manifest_variables.MANIFEST_VARIABLES}
+MANIFEST_FILE_VARIABLES = {names.files for names in _manifest_variables.MANIFEST_VARIABLES}
 
 
 class SecretFinder:

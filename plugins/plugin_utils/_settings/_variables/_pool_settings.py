@@ -20,8 +20,8 @@ from ....module_utils._problem import Problem, show
 from ..._common import _ansible
 from ..._common._plain import to_plain
 from .._hosts import _pool_checks
-from .._model import Inventory
 from .._network import _network
+from .._run_settings import RunSettings
 from .._values import _empty_values, _text_values, _variables
 from . import _expressions, _value_checks, _visible_roles
 
@@ -63,32 +63,26 @@ def read_settings(templar: Any, task_vars: Mapping[str, Any]) -> dict[str, Mappi
     return _pool_checks.extract_settings(to_plain(given))
 
 
-def _list_pools(
-    inventory: Inventory, *, templar: Any, task_vars: Mapping[str, Any], folder: str
-) -> Iterator[tuple[str, Mapping[str, Any], _expressions.Evaluator]]:
+def _list_pools(run: RunSettings) -> Iterator[tuple[str, Mapping[str, Any], _expressions.Evaluator]]:
     """Yield the name and the settings of each pool, and an evaluator for its machines."""
-    for pool, settings in _pool_checks.extract_settings(inventory.get_setting(_pool_checks.VARIABLE)).items():
-        variables = {**settings, "inventory_dir": folder, "inventory_hostname": pool}
-        yield pool, settings, make_evaluator(templar, task_vars, variables)
+    for pool, settings in _pool_checks.extract_settings(run.inventory.get_setting(_pool_checks.VARIABLE)).items():
+        variables = {**settings, "inventory_dir": run.inventory_directory, "inventory_hostname": pool}
+        yield pool, settings, make_evaluator(run.action._templar, run.task_vars, variables)
 
 
-def list_pool_kinds(
-    inventory: Inventory, *, templar: Any, task_vars: Mapping[str, Any], folder: str
-) -> list[list[str]]:
+def list_pool_kinds(run: RunSettings) -> list[list[str]]:
     """Return the kinds of the machines of each pool. A pool is left out if its kinds can be computed only later."""
     pool_kinds = []
-    for _pool, _settings, machine in _list_pools(inventory, templar=templar, task_vars=task_vars, folder=folder):
+    for _pool, _settings, machine in _list_pools(run):
         with contextlib.suppress(_expressions.ExpressionError):
             pool_kinds.append(list_machine_kinds(machine, ()))
     return pool_kinds
 
 
-def read_variables(
-    inventory: Inventory, names: Sequence[str], *, templar: Any, task_vars: Mapping[str, Any], folder: str
-) -> dict[str, dict[str, Any]]:
+def read_variables(run: RunSettings, names: Sequence[str]) -> dict[str, dict[str, Any]]:
     """Return for each pool, those of these variables that are set, and that can be computed before a machine exists."""
     variables: dict[str, dict[str, Any]] = {}
-    for pool, _settings, machine in _list_pools(inventory, templar=templar, task_vars=task_vars, folder=folder):
+    for pool, _settings, machine in _list_pools(run):
         variables[pool] = {}
         for name in names:
             if name not in machine.given():
@@ -101,16 +95,11 @@ def read_variables(
 
 
 def find_problems(
-    inventory: Inventory,
-    *,
-    templar: Any,
-    task_vars: Mapping[str, Any],
-    folder: str,
-    check: Callable[[_value_checks.InventorySettings], Iterator[Problem]],
+    run: RunSettings, *, check: Callable[[_value_checks.InventorySettings], Iterator[Problem]]
 ) -> Iterator[Problem]:
     """Yield the errors in the variables of each pool. C(check) finds those that a host with them would have."""
     known = _expressions.load_declared_variables()
-    for pool, settings, machine in _list_pools(inventory, templar=templar, task_vars=task_vars, folder=folder):
+    for pool, settings, machine in _list_pools(run):
         if misplaced := list(_check_setting_names(settings)):
             for what, remedy in misplaced:
                 yield _pool_checks.make_problem(pool, what, remedy)

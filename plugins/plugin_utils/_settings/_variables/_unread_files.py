@@ -8,14 +8,18 @@ from __future__ import annotations
 import dataclasses
 import os
 import re
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 from typing import Any
+
+from ansible.errors import AnsibleError
 
 from ....module_utils._names import find_within_edits
 from ....module_utils._problem import Problem, show_hosts
 from ..._common import _ansible
-from .._hosts import _group_checks
+from .._hosts import _group_checks, _pool_checks
+from .._run_settings import RunSettings
+from . import _expressions
 
 VARS_DIRECTORIES = ("group_vars", "host_vars")
 # Endings of a file that was meant to be read. Other endings, such as .bak and .example, mark a copy.
@@ -50,10 +54,32 @@ class _Targets:
         return _group_checks.find_intended_group(stem) if are_groups else ""
 
 
-def list_vars_directories(sources: Sequence[str]) -> list[str]:
-    """Return the directories of an inventory in which Ansible reads group_vars and host_vars."""
-    paths = [os.path.abspath(source) for source in sources if os.path.exists(source)]
-    return sorted({path if os.path.isdir(path) else os.path.dirname(path) for path in paths})
+def check(run: RunSettings) -> None:
+    """Report the files in group_vars and host_vars that Ansible does not read in this run."""
+    sources = [os.path.abspath(source) for source in run.sources if os.path.exists(source)]
+    read = {source if os.path.isdir(source) else os.path.dirname(source) for source in sources}
+    # Ansible reads those beside a playbook only for the plays of this file, and not for the playbooks that it imports.
+    playbooks = _ansible.get_command_line().get("args") or ()
+    others = {os.path.dirname(os.path.abspath(path)) for path in playbooks if os.path.isfile(path)}
+    if any(Path(directory).parent == Path.cwd() for directory in read):
+        others.add(os.getcwd())
+    others.update(run.host_directories)
+    others -= {"", run.task_vars.get("playbook_dir")}
+
+    def find_lost(path: Path) -> list[str]:
+        try:
+            return find_lost_variables(
+                run.action._loader.load_from_file(str(path)),
+                declared=_expressions.load_declared_variables().specs,
+                variables=[run.task_vars, *run.variables.values()],
+            )
+        except AnsibleError:
+            return []
+
+    groups = run.parsed.inventory.groups
+    run.report(find_problems(read=read, others=others, groups=groups, hosts=run.variables, lost=find_lost))
+    if run.inventory.get_setting(_pool_checks.VARIABLE) and not groups.get("workers"):
+        run.warnings += _find_warnings_for_pools(read=read, lost=find_lost)
 
 
 def find_problems(
@@ -85,7 +111,7 @@ def find_problems(
                 yield Problem(place=str(file), what=what, remedy=remedy)
 
 
-def find_warnings_for_pools(*, read: Collection[str], lost: Callable[[Path], list[str]]) -> Iterator[str]:
+def _find_warnings_for_pools(*, read: Collection[str], lost: Callable[[Path], list[str]]) -> Iterator[str]:
     """Name the variables of the group workers, for a cluster whose workers are all in pools."""
     for directory in sorted(read):
         for entry in sorted(Path(directory, "group_vars").glob("workers*")):

@@ -11,6 +11,8 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from typing import Any
 
+from ansible.errors import AnsibleError
+
 from ....module_utils import _component_table
 from ....module_utils._artifacts import _plan as _artifacts_plan
 from ....module_utils._problem import Effect, Problem, show
@@ -223,6 +225,17 @@ def _check_hooks(settings: InventorySettings, tasks_problem: Callable[[str], str
             if path and known[path]:
                 remedy = "Use the absolute path of a tasks file, such as one that starts with inventory_dir"
                 yield Problem(what=f"{HOOKS}.{name} is {show(path)}, but {known[path]}", remedy=remedy, hosts=(host,))
+
+
+def check_tasks_file(path: str, *, loader: Any) -> str:
+    """Return why a path is no tasks file; empty if it is one."""
+    if not os.path.isabs(path):
+        return "this path is not absolute"
+    try:
+        tasks = loader.load_from_file(path)
+    except AnsibleError as error:
+        return f"it cannot be read: {' '.join(str(error).split())}"
+    return "" if isinstance(tasks, list) else "the file has no list of tasks"
 
 
 def _check_templates(settings: InventorySettings, has_template: Callable[[str], bool]) -> Iterator[Problem]:

@@ -30,6 +30,22 @@ WORK_SECONDS = 3600
 """The time that systemd leaves a timer's run after it has waited, as TimeoutStartSec does without a wait."""
 
 
+class MustWait(Exception):
+    """Another run of this machine has the cluster directory, and this one has time to wait."""
+
+    def __init__(self, other_run: str, directory: Path) -> None:
+        super().__init__(other_run)
+        self.directory = directory
+
+
+def give_way(directory: str, *, process: int) -> None:
+    """Raise MustWait if another run has the cluster directory, unless this run may not wait."""
+    if not directory or not get_seconds_left():
+        return
+    if other_run := _run_lock.describe_other_run(Path(directory), process=process):
+        raise MustWait(other_run, Path(directory))
+
+
 def set_timeout(seconds: float) -> None:
     """Set how long this run may wait in all. Only the first call counts."""
     if _run_folder.read(DEADLINE_FILE) is None:

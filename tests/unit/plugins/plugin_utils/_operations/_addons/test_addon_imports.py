@@ -12,11 +12,11 @@ import sys
 from ansible_collections.quorate.kubernetes.plugins.action import topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _inventory_check
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _manifest_variables
 
 inventory = Inventory({"masters": ["m1"]}, {"m1": {}}, {}, {})
 assert _checks.check(inventory, directory=".", loader=None) == ([], [])
-assert _inventory_check.check(inventory, directory=".", loader=None) == ([], [])
+assert _manifest_variables.check(inventory, directory=".", loader=None) == ([], [])
 print(*sys.modules)
 
 from ansible_collections.quorate.kubernetes.plugins.action import addons

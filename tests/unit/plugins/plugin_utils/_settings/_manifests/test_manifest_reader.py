@@ -14,7 +14,7 @@ from ansible.parsing.vault import VaultSecret
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import (
-    _inventory_check,
+    _manifest_variables,
     _model,
     _reader,
     _yaml,
@@ -262,7 +262,7 @@ def test_each_variable_with_manifests_is_checked():
         for name in _expressions.load_declared_variables().specs
         if name.startswith("addons_") and name.endswith(("_files", "_objects", "_text"))
     }
-    assert {name for one in _inventory_check.MANIFEST_VARIABLES for name in dataclasses.astuple(one)} == declared
+    assert {name for one in _manifest_variables.MANIFEST_VARIABLES for name in dataclasses.astuple(one)} == declared
 
 
 def imports(path):
