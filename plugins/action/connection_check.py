@@ -12,7 +12,7 @@ from ..module_utils._problem import show_hosts
 from ..plugin_utils._action import _base
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._run_files import _run_folder
-from ..plugin_utils._observe._connections import _answers, _gaps, _verdict
+from ..plugin_utils._observe._connections import _answers, _causes, _gaps
 from ..plugin_utils._observe._connections._answers import Failure
 from ..plugin_utils._plan._run import _model, _run_plan
 
@@ -27,7 +27,7 @@ MAX_SHOWN_UNCHECKED = 3
 def _format_report(
     stage: str, failures: Sequence[Failure], unchecked: Mapping[str, str], plan: _model.Connections
 ) -> str:
-    sentences, remedies = _verdict.describe(failures, plan.peers)
+    sentences, remedies = _causes.describe(failures, plan.peers)
     names = sorted(unchecked)
     sentences += [f"{name} could not be checked: {unchecked[name]}" for name in names[:MAX_SHOWN_UNCHECKED]]
     if names[MAX_SHOWN_UNCHECKED:]:
@@ -39,7 +39,7 @@ def _format_report(
 
 def _describe_worker(name: str, failures: Sequence[Failure], plan: _model.Connections) -> str:
     own_failures = [failure for failure in failures if name in (failure.path.source, failure.path.target)]
-    sentences, remedies = _verdict.describe(own_failures, plan.peers)
+    sentences, remedies = _causes.describe(own_failures, plan.peers)
     # The summary has one short line for the worker. The warning before it has all remedies.
     return " ".join([*sentences, remedies[0]])
 
@@ -58,19 +58,19 @@ class ActionModule(_base.LocalAction):
         plan = _run_plan.load()
         connections = plan.connections
         answers = {name: _answers.read(stage, name) for name in connections.peers}
-        failures = _verdict.confirm(answers)
+        failures = _causes.confirm(answers)
         flannel_nodes = set(
             topology["nodes"] if stage == _answers.NETWORK and not topology["network"]["is_own"] else ()
         )
         new_answers = {name: answers[name] for name in connections.new if name in answers}
-        unchecked = _verdict.find_unchecked(new_answers, flannel_nodes=flannel_nodes)
+        unchecked = _causes.find_unchecked(new_answers, flannel_nodes=flannel_nodes)
 
         left_out = {}
         if failures or unchecked:
             report = _format_report(stage, failures, unchecked, connections)
             workers = set(plan.cluster.only_workers).intersection(connections.new)
             room = plan.cluster.may_leave_out - len(_run_plan.build_view(task_vars)["run"]["failed"]) - len(unchecked)
-            blamed = _verdict.blame_workers(failures, workers=workers, most=room)
+            blamed = _causes.blame_workers(failures, workers=workers, most=room)
             if room < 0 or not workers.issuperset(unchecked) or (failures and not blamed):
                 raise _base.Refused(report)
             self._display.warning(report.partition("\n")[2])

@@ -19,7 +19,7 @@ from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _cluster_topology, _observation, _observation_shape
 from ..plugin_utils._common._plain import to_plain
 from ..plugin_utils._common._run_files import _new_hosts
-from ..plugin_utils._observe._connections import _answers, _paths, _verdict
+from ..plugin_utils._observe._connections import _answers, _causes, _paths
 from ..plugin_utils._observe._connections._answers import Answers, Failure
 from ..plugin_utils._plan._run import _run_plan
 
@@ -112,7 +112,7 @@ class ActionModule(_host_action.HostAction):
             Failure(path, outcome) for path, outcome in zip(port_paths, attempts["ports"]) if outcome != _tcp.OPEN
         ]
         for path, attempt in zip(pod_paths, attempts["pods"]):
-            if _verdict.has_failed(attempt, is_new=self._is_new):
+            if _causes.has_failed(attempt, is_new=self._is_new):
                 failures.append(Failure(path, attempt["outcome"], attempt))
         return dataclasses.replace(
             answers,
@@ -136,7 +136,7 @@ class ActionModule(_host_action.HostAction):
             return answers
         options = self._describe_host()
         flannel_nodes = [self._host] if self._has_flannel() else []
-        is_unchecked = _verdict.find_unchecked({self._host: answers}, flannel_nodes=flannel_nodes)
+        is_unchecked = _causes.find_unchecked({self._host: answers}, flannel_nodes=flannel_nodes)
         if self._is_new and self._stage == _answers.NETWORK and not is_suspect and not is_unchecked:
             options["unchecked"] = False
         return dataclasses.replace(answers, after=self._ask("end", options, HostState, seconds=ANSWER_SECONDS))

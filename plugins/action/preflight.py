@@ -94,11 +94,11 @@ class ActionModule(_base.LocalAction):
             return [], False
 
         # Other runs should not pay for loading this code.
-        from ..plugin_utils._observe._preflight import _obstacles
+        from ..plugin_utils._observe._preflight import _upgrade_risks
         from ..plugin_utils._plan._run import _upgrade_facts
 
         facts = _upgrade_facts.collect(_cluster_topology.get_topology(task_vars), task_vars["hostvars"], survey=survey)
-        report, obstacles = _obstacles.build_report(facts, accepted=accepted, shows_all=self.is_verbose)
+        report, obstacles = _upgrade_risks.build_report(facts, accepted=accepted, shows_all=self.is_verbose)
         if obstacles:
             # By the end of the run, the report has left the screen.
             _run_folder.append(_run_folder.NEXT_STEPS, [f'read the warnings above, after "{report[0]}"'])

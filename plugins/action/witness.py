@@ -23,7 +23,7 @@ from ..plugin_utils._settings._hosts import _tokens
 from ..plugin_utils._state._lock import _holder, _lock_directory
 from ..plugin_utils._state._records import _applied, _files, _memory, _version_record
 from ..plugin_utils._state._witness import _former_cluster, _host_report, _validation
-from ..plugin_utils._state._witness._finding import Kind
+from ..plugin_utils._state._witness._categories import Kind
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "again": {"type": "bool", "default": False},

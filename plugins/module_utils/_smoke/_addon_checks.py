@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Sequence
 from .._kubernetes import _client
 from .._kubernetes._model import KubernetesObject
 from .._problem import to_one_line
-from . import _cluster, _dns, _node_verdict, _objects, _web
+from . import _cluster, _dns, _node_findings, _objects, _web
 from ._model import CheckOutcome, SmokeFinding
 from ._objects import BALANCED, READER, WRITER
 
@@ -71,7 +71,7 @@ class AddonChecks:
 
     def _run_pod(self, pod: KubernetesObject) -> KubernetesObject:
         name = self.cluster.apply(pod)["metadata"]["name"]
-        _cluster.wait(lambda: _node_verdict.has_ended(self.cluster.read("Pod", name)), seconds=self.seconds)
+        _cluster.wait(lambda: _node_findings.has_ended(self.cluster.read("Pod", name)), seconds=self.seconds)
         return self.cluster.read("Pod", name)
 
     def _explain_storage_failure(self, pod: KubernetesObject) -> SmokeFinding:
@@ -90,7 +90,7 @@ class AddonChecks:
                 reason = to_one_line(ended.get("message") or f"exit code {ended['exitCode']}")
                 verb = "write to a volume" if name == WRITER else "read what another pod has written"
                 return SmokeFinding((pod["spec"]["nodeName"],), f"a pod cannot {verb}: {reason}", DISK_CAUSE)
-        return _node_verdict.explain_pod_failure(pod, events=self.cluster.list_warnings())
+        return _node_findings.explain_pod_failure(pod, events=self.cluster.list_warnings())
 
     def await_volume_deletion(self) -> list[SmokeFinding]:
         """Wait until the provisioner has deleted the volumes of ended tests. It deletes the directory first."""

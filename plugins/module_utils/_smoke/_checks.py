@@ -19,9 +19,9 @@ from typing import NamedTuple, TypeVar
 from .._kubernetes import _client, _readiness
 from .._kubernetes._model import KubernetesObject
 from .._problem import show_hosts, to_one_line
-from . import _addon_checks, _cluster, _dns, _network_verdict, _node_verdict, _objects, _scheduler_verdict
+from . import _addon_checks, _cluster, _dns, _network_findings, _node_findings, _objects, _scheduler_findings
 from ._model import LARGE, TCP, UDP, CheckOutcome, SmokeFinding, format_count, merge_findings
-from ._network_verdict import NetworkPath
+from ._network_findings import NetworkPath
 from ._objects import CLIENT, ROLLING, SERVER, build_pod_name
 
 Key = TypeVar("Key")
@@ -122,7 +122,7 @@ class SmokeTest:
         """Choose the nodes for the test, and remove what earlier tests have left."""
         settings = self._settings
         cluster = self._cluster
-        outcome = _node_verdict.select_nodes(
+        outcome = _node_findings.select_nodes(
             cluster.list_nodes(),
             wanted=self._nodes,
             runner=settings.runner,
@@ -151,7 +151,7 @@ class SmokeTest:
         }
         # Clients come second, because their configuration has the addresses of the servers.
         servers = self._create_pods(SERVER, {node: self._objects.build_server(node) for node in self._nodes})
-        ready = {node: pod for node, pod in servers.items() if _node_verdict.is_ready(pod)}
+        ready = {node: pod for node, pod in servers.items() if _node_findings.is_ready(pod)}
         targets |= {
             build_pod_name(SERVER, node): f"{pod['status']['podIP']}:{_objects.PORT}" for node, pod in ready.items()
         }
@@ -159,8 +159,8 @@ class SmokeTest:
         wanted_clients = {node: self._objects.build_client(node, targets=targets, domain=domain) for node in ready}
         clients = self._create_pods(CLIENT, wanted_clients)
         pods = {**servers, **clients}
-        working = [node for node, pod in pods.items() if _node_verdict.is_ready(pod)]
-        full = [node for node, pod in pods.items() if _node_verdict.is_node_full(pod) and working]
+        working = [node for node, pod in pods.items() if _node_findings.is_ready(pod)]
+        full = [node for node, pod in pods.items() if _node_findings.is_node_full(pod) and working]
         findings = self._explain_pod_failures([pod for node, pod in pods.items() if node not in working + full])
         summary = f"on {show_hosts(working) or 'no node'}"
         if full:
@@ -174,7 +174,7 @@ class SmokeTest:
 
         def have_settled() -> bool:
             pods = self._read_pods(role, list(wanted)).values()
-            return all(_node_verdict.is_ready(pod) or _node_verdict.has_ended(pod) for pod in pods)
+            return all(_node_findings.is_ready(pod) or _node_findings.has_ended(pod) for pod in pods)
 
         _cluster.wait(have_settled, seconds=self._settings.wait_timeout)
         return self._read_pods(role, list(wanted))
@@ -186,7 +186,7 @@ class SmokeTest:
 
     def _explain_pod_failures(self, pods: Sequence[KubernetesObject]) -> list[SmokeFinding]:
         events = self._cluster.list_warnings() if pods else []
-        return merge_findings(_node_verdict.explain_pod_failure(pod, events=events) for pod in pods)
+        return merge_findings(_node_findings.explain_pod_failure(pod, events=events) for pod in pods)
 
     def _check_logs(self) -> CheckOutcome:
         """Check that the API server reaches each kubelet, as kubectl logs and kubectl exec need."""
@@ -194,7 +194,7 @@ class SmokeTest:
         errors = self._send_with_retries({request: request for request in requests}, self._access_pod)
         findings = []
         for node in self._nodes:
-            findings += _node_verdict.judge_kubelet_access(
+            findings += _node_findings.judge_kubelet_access(
                 node, logs=errors[node, "logs"], execute=errors[node, "exec"]
             )
         return CheckOutcome(self._nodes, f"on {format_count(len(self._nodes), 'node')}", merge_findings(findings))
@@ -225,26 +225,26 @@ class SmokeTest:
             for node in self._cluster.list_nodes()
             if node["metadata"]["name"] in self._nodes
         }
-        cases = {case.name: case for case in _scheduler_verdict.build_cases(nodes)}
+        cases = {case.name: case for case in _scheduler_findings.build_cases(nodes)}
         for case in cases.values():
             self._cluster.apply(self._objects.build_scheduler_pod(case.name, spec=case.spec, requests=case.requests))
 
-        def read_pods() -> list[tuple[_scheduler_verdict.SchedulingCase, KubernetesObject]]:
+        def read_pods() -> list[tuple[_scheduler_findings.SchedulingCase, KubernetesObject]]:
             pods = self._cluster.list_pods(_objects.PLACEMENT, names=cases)
             return [(case, pods[name]) for name, case in cases.items()]
 
         _cluster.wait(
-            lambda: all(_scheduler_verdict.is_decided(case, pod) for case, pod in read_pods()),
+            lambda: all(_scheduler_findings.is_decided(case, pod) for case, pod in read_pods()),
             seconds=self._settings.wait_timeout / 2,
         )
         findings = []
         for case, pod in read_pods():
-            findings += _scheduler_verdict.judge_placement(case, pod)
+            findings += _scheduler_findings.judge_placement(case, pod)
         # Make room for the rolling update.
         for name in cases:
             self._cluster.delete("Pod", name)
         summary = "resources, affinity"
-        if _scheduler_verdict.list_tainted_nodes(nodes):
+        if _scheduler_findings.list_tainted_nodes(nodes):
             summary += " and taints"
         else:
             summary += "; taints are not tested, because none of these nodes has one"
@@ -264,7 +264,7 @@ class SmokeTest:
 
         # A client can only be asked if this master reaches it.
         reached = [path.target for path, kinds in results.items() if not kinds]
-        paths = _network_verdict.plan_paths(reached, self._nodes)
+        paths = _network_findings.plan_paths(reached, self._nodes)
         pod_probes = {}
         for path in paths:
             server = build_pod_name(SERVER, path.target)
@@ -272,7 +272,7 @@ class SmokeTest:
         results |= self._send_probes(pod_probes)
         if remote_failures and all(TCP in kinds and UDP in kinds for kinds in remote_failures):
             results |= self._probe_from_other_masters()
-        findings, broken = _network_verdict.judge_network(results)
+        findings, broken = _network_findings.judge_network(results)
         # Later checks also need the way from this master to the client.
         broken |= {path.target for path, kinds in results.items() if path.from_host and kinds}
         between = sum(path.source != path.target for path in paths)
@@ -317,7 +317,7 @@ class SmokeTest:
         for node, address in clients.items():
             probes[_objects.SAME_NODE, node] = _Probe(address, _objects.SAME_NODE, build_pod_name(SERVER, node))
         failed = self._send_probes(probes, kinds=(TCP, UDP))
-        findings = _network_verdict.judge_services(
+        findings = _network_findings.judge_services(
             any_node={node: failed[_objects.ANY_NODE, node] for node in clients},
             same_node={node: failed[_objects.SAME_NODE, node] for node in clients},
         )
@@ -332,7 +332,7 @@ class SmokeTest:
         address = self._cluster.read("Service", _objects.ANY_NODE)["spec"]["clusterIP"]
         query = _dns.DnsQuery(address, _objects.SERVICE_PORT, _objects.build_query_name(), tcp=True, expected=SERVER)
         errors = self._send_with_retries({runner: query}, self._ask)
-        return _network_verdict.judge_service_from_host(runner, errors[runner])
+        return _network_findings.judge_service_from_host(runner, errors[runner])
 
     def _check_dns(self) -> CheckOutcome:
         """Check that each DNS server, and each client, resolves the name of a new Service."""
@@ -360,7 +360,7 @@ class SmokeTest:
             client_errors[node] = {kind: errors[node, kind] for kind in (TCP, UDP) if errors[node, kind]}
         # Errors sort last, so a failing server wins over a working one on the same node.
         server_errors = {node: errors[node, ip] for node, ip in sorted(direct, key=lambda key: errors[key])}
-        findings = _network_verdict.judge_dns(clients=client_errors, servers=server_errors)
+        findings = _network_findings.judge_dns(clients=client_errors, servers=server_errors)
         return CheckOutcome(
             self._nodes,
             f"from {format_count(len(self._nodes), 'node')} with TCP and UDP, and at {format_count(len(direct), 'server')}",
@@ -370,7 +370,9 @@ class SmokeTest:
     def _read_client_addresses(self) -> dict[str, str]:
         """Return the address of the client of each node."""
         pods = self._read_pods(CLIENT, self._nodes)
-        stopped = [node for node, pod in pods.items() if _node_verdict.has_ended(pod) or not pod["status"].get("podIP")]
+        stopped = [
+            node for node, pod in pods.items() if _node_findings.has_ended(pod) or not pod["status"].get("podIP")
+        ]
         if stopped:
             raise _client.KubernetesError(
                 f"The pod of the test has stopped on {show_hosts(stopped)}. The node may be short of memory."
@@ -458,7 +460,7 @@ class SmokeTest:
         return self._read_rollout().ready
 
     def _explain_rollout_failure(self) -> list[SmokeFinding]:
-        pods = [pod for pod in self._cluster.list_pods(ROLLING).values() if not _node_verdict.is_ready(pod)]
+        pods = [pod for pod in self._cluster.list_pods(ROLLING).values() if not _node_findings.is_ready(pod)]
         findings = self._explain_pod_failures(pods)
         if findings:
             return findings

@@ -9,7 +9,7 @@ import sys
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.modules.connection_probe import ARGUMENT_SPEC
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _verdict
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _causes
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._answers import Failure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._paths import Path
 from tests.cluster.wait import wait_until
@@ -56,9 +56,9 @@ class Network:
         failures = [
             Failure(Path("new", "old", address, KUBELET), attempt["outcome"], attempt)
             for address, attempt in zip(addresses, answer["pods"])
-            if _verdict.has_failed(attempt, is_new=True)
+            if _causes.has_failed(attempt, is_new=True)
         ]
-        return _verdict.describe(failures, {"new": ["old"], "old": ["new"]})[0]
+        return _causes.describe(failures, {"new": ["old"], "old": ["new"]})[0]
 
 
 def take(node, step, **options):

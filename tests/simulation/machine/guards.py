@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness
     _key_findings,
     _validation,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Kind
 from tests.simulation.machine.seams import always
 
 

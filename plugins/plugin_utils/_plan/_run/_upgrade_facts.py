@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: collects the input of _preflight._obstacles from the results of earlier tasks."""
+"""Private to quorate.kubernetes: collects the input of _preflight._upgrade_risks from the results of earlier tasks."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ....module_utils._host_observation import Observation
 from ..._common._facts import _observation
 from ..._common._facts._cluster_topology import Topology
 from ..._common._run_files import _run_folder
-from ..._observe._preflight._obstacles import UpgradeFacts
+from ..._observe._preflight._upgrade_risks import UpgradeFacts
 from ..._settings._programs import _schema_checks
 from ..._settings._versions import _trial
 from . import _upgrade_scope

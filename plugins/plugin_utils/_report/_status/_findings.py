@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Iterable
 
 from ....module_utils._problem import show_hosts
-from ..._state._witness._finding import Kind
+from ..._state._witness._categories import Kind
 from ..._state._witness._validation import RESTORE_OPTION
 from . import _inventory_drift, _symptoms
 from ._checks import CHECKS

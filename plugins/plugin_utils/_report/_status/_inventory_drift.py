@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ....module_utils import _component_table
 from ....module_utils._problem import show_hosts
-from ..._state._witness._finding import Kind
+from ..._state._witness._categories import Kind
 from ..._state._witness._validation import KEY_KINDS
 from ._model import ClusterFacts
 from ._terms import ETCD, INVENTORY, KEYS, NODES, WARNING, StatusFinding, conjugate_be, format_playbook, group_hosts

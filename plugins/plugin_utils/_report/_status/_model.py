@@ -19,7 +19,7 @@ from ....module_utils._symptoms import _model as _symptoms_model
 from ..._action._contact_causes import ContactProblem
 from ..._common._facts._cluster_topology import Topology, get_maintenance
 from ..._state._pki import _rotation_repair
-from ..._state._witness import _finding
+from ..._state._witness import _categories
 from .._timers import Timers
 
 WORKLOAD_KINDS = ("Deployment", "DaemonSet")
@@ -356,7 +356,7 @@ class ClusterFacts:
     backup_has_keys: bool = False
     drill: DrillState = DrillState()
     timers: Timers = dataclasses.field(default_factory=Timers)
-    outdated: tuple[_finding.Finding, ...] = ()
+    outdated: tuple[_categories.Finding, ...] = ()
     unfinished: tuple[UnfinishedRun, ...] = ()
     pinned: Collection[tuple[str, str]] = ()
     settings: StatusSettings = dataclasses.field(default_factory=StatusSettings)
@@ -381,7 +381,7 @@ class ClusterFacts:
         packages = [package for package in self.topology["packages"] if package != "coredns" or self.settings.coredns]
         return {package: versions[package] for package in packages}
 
-    def is_outdated(self, kinds: Collection[_finding.Kind]) -> bool:
+    def is_outdated(self, kinds: Collection[_categories.Kind]) -> bool:
         """Whether the checkout of this control node is outdated in one of these ways."""
         return any(finding.kind in kinds for finding in self.outdated)
 
@@ -391,7 +391,7 @@ class ClusterFacts:
 
         That says nothing about their health.
         """
-        return not self.api.is_ready and self.is_outdated([_finding.Kind.OTHER_AUTHORITIES])
+        return not self.api.is_ready and self.is_outdated([_categories.Kind.OTHER_AUTHORITIES])
 
 
 def find_newest_snapshot_time(names: Iterable[Any]) -> float:

@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from ..._common._run_files import _run_folder
 from .._pki import _authority, _rotation
 from .._witness import _host_report, _pki_summary
-from .._witness._finding import Finding, Kind
+from .._witness._categories import Finding, Kind
 from . import _applied, _document
 
 

@@ -9,7 +9,7 @@ import json
 from collections.abc import Iterable, Iterator
 
 from ....module_utils._adoption import _model
-from ._finding import Finding, Kind
+from ._categories import Finding, Kind
 
 HALF_ADOPTED = Finding(
     Kind.HALF_ADOPTED,

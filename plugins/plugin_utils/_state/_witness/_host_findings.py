@@ -15,7 +15,7 @@ from ....module_utils._names import to_node_name
 from ....module_utils._problem import show_hosts, to_one_line
 from ..._common._facts._cluster_topology import Topology
 from ..._settings._hosts import _replacement
-from ._finding import Finding, Kind
+from ._categories import Finding, Kind
 from ._host_report import HostReport, Peer, PeerList
 
 UPDATE_INVENTORY = (

@@ -20,7 +20,7 @@ from ..._common._formats import _x509
 from ..._settings._hosts import _tokens
 from .._lock import _claim
 from .._pki import _authority, _pool_secrets, _rotation
-from ._finding import Finding, Kind
+from ._categories import Finding, Kind
 from ._host_report import HostReport
 from ._pki_summary import PkiSummary
 

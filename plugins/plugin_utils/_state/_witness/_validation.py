@@ -15,7 +15,7 @@ from typing import Literal
 from ....module_utils._problem import show_hosts
 from ..._common._facts._cluster_topology import Topology
 from . import _adoption_findings, _host_findings, _key_findings
-from ._finding import Finding, Kind
+from ._categories import Finding, Kind
 from ._former_cluster import Traces
 from ._host_report import HostReport, PeerList
 from ._pki_summary import PkiSummary

@@ -8,7 +8,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._mode
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption import _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records._document import Document
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _adoption_findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Kind
 
 OWNERS = {"k": "kubeadm", "m": "moving", "c": "collection"}
 DRILLED = Document(backup={"time": 110, "keys": True}, drill={"time": 120, "begun": 115})

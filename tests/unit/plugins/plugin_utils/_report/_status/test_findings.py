@@ -26,7 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import StatusFinding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _rotation_repair
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Finding, Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Finding, Kind
 
 from .examples import DAY, MASTERS, NOW, UNREACHABLE, facts, host
 

@@ -4,7 +4,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _document, _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Finding, Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Finding, Kind
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._host_report import (
     HostReport,
     Peer,

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki imp
     _rotation,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _key_findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Kind
 
 from .masters import SETTINGS, answer, keys, make, masters
 

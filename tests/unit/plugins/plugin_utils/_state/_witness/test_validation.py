@@ -12,7 +12,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness
     _pki_summary,
     _validation,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._finding import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Kind
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._former_cluster import Traces
 from tests import observations
 

@@ -7,9 +7,9 @@ from collections.abc import Callable
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _network_verdict as verdict
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _network_findings as verdict
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import LARGE, TCP, UDP
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._network_verdict import NetworkPath
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._network_findings import NetworkPath
 
 ALL = [TCP, UDP, LARGE]
 FIVE = ["m1", "m2", "m3", "w1", "w2"]

@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _scheduler_verdict
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _scheduler_findings
 
-ALLOWED = _scheduler_verdict.SchedulingCase("a", "fits", ["w1"], {})
-FORBIDDEN = _scheduler_verdict.SchedulingCase("b", "does not fit", [], {})
+ALLOWED = _scheduler_findings.SchedulingCase("a", "fits", ["w1"], {})
+FORBIDDEN = _scheduler_findings.SchedulingCase("b", "does not fit", [], {})
 REFUSED = {
     "spec": {},
     "status": {"conditions": [{"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}]},
@@ -29,10 +29,10 @@ UNSEEN = {"spec": {}, "status": {}}
     ],
 )
 def test_verdict(
-    case: _scheduler_verdict.SchedulingCase, pod: dict[str, Any], decided: bool, named: list[tuple[str, ...]]
+    case: _scheduler_findings.SchedulingCase, pod: dict[str, Any], decided: bool, named: list[tuple[str, ...]]
 ) -> None:
-    assert _scheduler_verdict.is_decided(case, pod) == decided
-    assert [finding.nodes for finding in _scheduler_verdict.judge_placement(case, pod)] == named
+    assert _scheduler_findings.is_decided(case, pod) == decided
+    assert [finding.nodes for finding in _scheduler_findings.judge_placement(case, pod)] == named
 
 
 @pytest.mark.parametrize(
@@ -45,7 +45,7 @@ def test_verdict(
     ],
 )
 def test_taints_are_tested_only_with_one_that_keeps_pods_away(key: str, effect: str, tested: bool) -> None:
-    cases = _scheduler_verdict.build_cases(
+    cases = _scheduler_findings.build_cases(
         {"w1": {"metadata": {}, "spec": {"taints": [{"key": key, "effect": effect}]}}}
     )
     assert any(case.spec.get("tolerations") == [] for case in cases) == tested

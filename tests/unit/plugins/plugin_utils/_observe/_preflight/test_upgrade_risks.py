@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _obstacles
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _upgrade_risks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _schema_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _apis
@@ -19,7 +19,7 @@ SERVED = ("api:networking.k8s.io/v1beta1", False)
 
 def facts(version="1.37.3", **given):
     risks = {name: given.pop(name, []) for name in RISKS}
-    return _obstacles.UpgradeFacts(_version.parse(version), risks, **given)
+    return _upgrade_risks.UpgradeFacts(_version.parse(version), risks, **given)
 
 
 def release(kube_version="", *types):
@@ -51,7 +51,7 @@ CASES = {
 
 @pytest.mark.parametrize(("given", "expected"), CASES.values(), ids=CASES)
 def test_only_what_fails_the_upgrade_is_an_error(given, expected):
-    assert [(one.name, one.is_error) for one in _obstacles.find_obstacles(facts(**given))] == expected
+    assert [(one.name, one.is_error) for one in _upgrade_risks.find_obstacles(facts(**given))] == expected
 
 
 @pytest.mark.parametrize(
@@ -72,11 +72,11 @@ def test_dropped_settings(variable, value, fatal):
     assert [one["is_error"] for one in _schema_checks.find_dropped_settings(inventory, pools={})] == fatal
 
 
-@pytest.mark.parametrize(("shows_all", "count"), [(False, _obstacles.MAX_SHOWN), (True, 99)])
+@pytest.mark.parametrize(("shows_all", "count"), [(False, _upgrade_risks.MAX_SHOWN), (True, 99)])
 def test_report_is_short_and_printable_and_accepts_only_what_is_named(shows_all, count):
     pods = [POD | {"pod": f"a/{number}", "cause": "\x1b[2J\n"} for number in range(100)]
     given = facts(refused_pods=pods, strict_nodes=["w1"])
-    lines, obstacles = _obstacles.build_report(given, accepted=["pod:a/1"], shows_all=shows_all)
+    lines, obstacles = _upgrade_risks.build_report(given, accepted=["pod:a/1"], shows_all=shows_all)
     assert (len(obstacles), sum("[pod:" in line for line in lines)) == (99, count)
     assert all(line.isprintable() for line in lines)
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _node_verdict
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _node_findings
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CheckOutcome
 
 
@@ -26,7 +26,7 @@ def select(nodes: list[dict[str, Any]], **options: Any) -> CheckOutcome:
         "cordoned": False,
         "seed": "a",
     }
-    return _node_verdict.select_nodes(nodes, **{**defaults, **options})
+    return _node_findings.select_nodes(nodes, **{**defaults, **options})
 
 
 def test_missing_and_not_ready_nodes_are_named_and_left_out() -> None:
@@ -79,7 +79,7 @@ def waiting(reason: str) -> dict[str, Any]:
 def test_cause_of_a_pod_that_does_not_start(status: dict[str, Any], warning: str, cause: str) -> None:
     events = [{"involvedObject": {"name": "a"}, "message": warning}] if warning else []
     events.append({"involvedObject": {"name": "other"}, "message": "ErrImagePull"})
-    finding = _node_verdict.explain_pod_failure(
+    finding = _node_findings.explain_pod_failure(
         {"metadata": {"name": "a"}, "spec": {"nodeName": "w1"}, "status": status}, events=events
     )
     assert finding.nodes == ("w1",)
@@ -97,5 +97,5 @@ def test_cause_of_a_pod_that_does_not_start(status: dict[str, Any], warning: str
     ],
 )
 def test_cause_of_logs_and_exec(logs: str, execute: str, cause: str) -> None:
-    (finding,) = _node_verdict.judge_kubelet_access("w1", logs=logs, execute=execute)
+    (finding,) = _node_findings.judge_kubelet_access("w1", logs=logs, execute=execute)
     assert cause in finding.cause

@@ -6,7 +6,7 @@ import itertools
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _verdict
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections import _causes
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._answers import Answers, Failure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._connections._paths import Path
 
@@ -41,9 +41,9 @@ def fail_pods(pairs, **changes):
     ],
 )
 def test_ports_name_no_pair_that_works(pairs, hosts):
-    assert _verdict.describe(fail_ports(pairs), PEERS) == (
+    assert _causes.describe(fail_ports(pairs), PEERS) == (
         [f"TCP port 2380 (etcd peers) is blocked {hosts}."],
-        [_verdict.OPEN_PORTS],
+        [_causes.OPEN_PORTS],
     )
 
 
@@ -68,7 +68,7 @@ def test_ports_name_no_pair_that_works(pairs, hosts):
     ],
 )
 def test_each_cause_in_the_pod_network_has_one_sentence(failures, expected, remedy):
-    [sentence], remedies = _verdict.describe(failures, PEERS)
+    [sentence], remedies = _causes.describe(failures, PEERS)
     assert expected in sentence
     assert remedy in remedies[0]
 
@@ -76,7 +76,7 @@ def test_each_cause_in_the_pod_network_has_one_sentence(failures, expected, reme
 def test_many_scattered_failures_fit_a_line():
     peers = {f"w{number}": [f"w{(number + step) % 1000}" for step in (-1, 1, 2)] for number in range(1000)}
     failures = [Failure(Path(name, others[1], "", 1, "kubelet"), "silent") for name, others in peers.items()]
-    [sentence], _remedies = _verdict.describe(failures, peers)
+    [sentence], _remedies = _causes.describe(failures, peers)
     assert sentence.endswith("; and for more hosts.")
     assert len(sentence) < 200
 
@@ -95,7 +95,7 @@ def test_many_scattered_failures_fit_a_line():
     ],
 )
 def test_attempts_that_show_a_fault(changes, if_new, otherwise):
-    assert [_verdict.has_failed(build_attempt(**changes), is_new=new) for new in (True, False)] == [if_new, otherwise]
+    assert [_causes.has_failed(build_attempt(**changes), is_new=new) for new in (True, False)] == [if_new, otherwise]
 
 
 @pytest.mark.parametrize(
@@ -110,7 +110,7 @@ def test_attempts_that_show_a_fault(changes, if_new, otherwise):
 )
 def test_failure_counts_only_if_the_target_could_have_answered(source, target, count):
     answers = {"a": Answers(STATE, source, (*fail_ports("ab"), *fail_pods("ab"))), "b": Answers(STATE, target)}
-    assert len(_verdict.confirm(answers)) == count
+    assert len(_causes.confirm(answers)) == count
 
 
 @pytest.mark.parametrize(
@@ -118,10 +118,10 @@ def test_failure_counts_only_if_the_target_could_have_answered(source, target, c
     [("ad bd dc", 1, ["d"]), ("ac bd", 2, ["c", "d"]), ("ac bd", 1, []), ("ad ab", 2, []), ("ad", 0, [])],
 )
 def test_run_goes_on_only_if_a_few_workers_explain_all(pairs, most, blamed):
-    assert _verdict.blame_workers(fail_ports(pairs), workers="cd", most=most) == blamed
+    assert _causes.blame_workers(fail_ports(pairs), workers="cd", most=most) == blamed
 
 
 def test_new_node_without_flanneld_has_not_passed():
     stopped = Answers({**STATE, "runs_flannel": False})
     answers = {"a": Answers(STATE), "b": stopped, "etcd": stopped, "c": Answers(error="lost"), "left out": Answers()}
-    assert sorted(_verdict.find_unchecked(answers, flannel_nodes=["a", "b", "c", "left out"])) == ["b", "c"]
+    assert sorted(_causes.find_unchecked(answers, flannel_nodes=["a", "b", "c", "left out"])) == ["b", "c"]
