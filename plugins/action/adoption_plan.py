@@ -12,13 +12,13 @@ from typing import Any, ClassVar
 
 from ..module_utils._adoption import _model, _survey_model
 from ..module_utils._adoption._file_uses import FileReport
-from ..module_utils._problem import show_hosts, to_one_line
+from ..module_utils._problem import ERROR, Finding, show_hosts, to_one_line
 from ..plugin_utils._action import _base
 from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _cluster_topology, _observation, _observation_shape
 from ..plugin_utils._common._facts._cluster_topology import Topology
 from ..plugin_utils._observe._preflight import _checks
-from ..plugin_utils._observe._preflight._model import ERROR, PreflightFacts, PreflightFinding
+from ..plugin_utils._observe._preflight._model import PreflightFacts
 from ..plugin_utils._operations._adoption import _fitness, _kubeadm_files, _plan
 from ..plugin_utils._operations._adoption._survey import _frozen_settings
 from ..plugin_utils._state._pki import _authority
@@ -60,7 +60,7 @@ def _check_frozen_settings(
         differences = _frozen_settings.find_differences(
             record["fixed"], host=name, topology=topology, variables=hostvars[name], finishes=finishes
         )
-        findings += [PreflightFinding(difference, ERROR, (name,)) for difference in differences]
+        findings += [Finding(ERROR, difference, hosts=(name,)) for difference in differences]
     errors = _checks.format_findings(findings, ERROR)
     if errors:
         heading = "these settings cannot change until adopt_finish has run:"
@@ -73,7 +73,7 @@ def _run_preflight(topology: Topology, hostvars: Mapping[str, Any]) -> None:
     for name, observation in _observation.get_for_cluster(topology, hostvars).items():
         observations[name] = _fitness.without_kubeadm(observation, host=topology["hosts"][name], api=topology["api"])
     unobserved = [name for name in topology["in_use"] if name not in observations]
-    findings = [PreflightFinding("It was not observed.", ERROR, (name,)) for name in unobserved]
+    findings = [Finding(ERROR, "It was not observed.", hosts=(name,)) for name in unobserved]
     findings += _checks.run_host_checks(PreflightFacts(topology, observations, applies_inventory=True))
     errors = _checks.format_findings(findings, ERROR)
     if errors:
@@ -87,7 +87,7 @@ def _judge_file_uses(task_vars: Mapping[str, Any], judge: Callable[[FileReport],
         result = _ansible.get_raw_variables(task_vars["hostvars"], name).get("__adopt_files")
         if result is not None:
             texts = dict.fromkeys(judge(_kubeadm_files.parse_report(result)))
-            findings += [PreflightFinding(text, ERROR, (name,)) for text in texts]
+            findings += [Finding(ERROR, text, hosts=(name,)) for text in texts]
     return _checks.format_findings(findings, ERROR)
 
 

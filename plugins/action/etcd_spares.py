@@ -46,7 +46,7 @@ def _find_problem(observation: Observation, *, host: Host, data: str, is_joining
     if observation["probes"].get(data) == "filled":
         return f"it holds etcd data in {data}: rename that directory, or reset the host"
     problems = _system_checks.check_spare(host, observation)
-    return next((problem.text for problem in problems), "")
+    return next((problem.what for problem in problems), "")
 
 
 class ActionModule(_base.LocalAction):

@@ -12,6 +12,7 @@ from typing import Any, ClassVar
 
 from ..module_utils import _diff
 from ..module_utils._adoption._model import ENCRYPTION_SETTING
+from ..module_utils._problem import Problem
 from ..plugin_utils._action import _base
 from ..plugin_utils._common import _ansible, _local
 from ..plugin_utils._common._facts import _cluster_topology
@@ -26,7 +27,7 @@ from ..plugin_utils._operations._adoption._survey import (
     _report,
     _user_inventory,
 )
-from ..plugin_utils._operations._adoption._survey._model import ManualSetting, Proposal, Refusal
+from ..plugin_utils._operations._adoption._survey._model import ManualSetting, Proposal
 from ..plugin_utils._settings._values import _value_reader
 from ..plugin_utils._settings._variables import _expressions, _templates
 from ..plugin_utils._state._records import _pins
@@ -91,7 +92,7 @@ class ActionModule(_base.LocalAction):
             plan.append(f"{verb} {os.path.join(directory, name)}")
 
         lines = [_report.format_headline(proposal)]
-        notes = _report.format_notes(proposal, Refusal) + _report.format_notes(proposal, ManualSetting)
+        notes = _report.format_notes(proposal, Problem) + _report.format_notes(proposal, ManualSetting)
         lines += [f"- {note}" for note in notes]
         if self._task.check_mode:
             lines.append("Check mode has written no file.")

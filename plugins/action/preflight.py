@@ -8,12 +8,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from ..module_utils._problem import ERROR, NOTE, WARNING
 from ..plugin_utils._action import _base
 from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._facts._cluster_topology import Topology
 from ..plugin_utils._common._run_files import _run_folder
 from ..plugin_utils._observe._preflight import _checks
-from ..plugin_utils._observe._preflight._model import ERROR, NOTE, WARNING, PreflightFacts, VersionChange
+from ..plugin_utils._observe._preflight._model import PreflightFacts, VersionChange
 from ..plugin_utils._plan._run import _run_plan
 from ..plugin_utils._state._records import _memory
 
@@ -74,7 +75,7 @@ class ActionModule(_base.LocalAction):
         findings = _checks.run_checks(_collect_facts(arguments, task_vars))
         errors = _checks.format_findings(findings, ERROR)
         notes = _checks.format_findings(findings, NOTE)
-        report, has_error = self._report_obstacles(task_vars, accepted=arguments["accept"])
+        report, has_error = self._report_upgrade_risks(task_vars, accepted=arguments["accept"])
         if has_error:
             errors += report
         else:
@@ -87,7 +88,7 @@ class ActionModule(_base.LocalAction):
             raise _base.Refused("\n".join(["The run stops because of these errors:", *errors]))
         return {"notes": notes}
 
-    def _report_obstacles(self, task_vars: Mapping[str, Any], *, accepted: list[str]) -> tuple[list[str], bool]:
+    def _report_upgrade_risks(self, task_vars: Mapping[str, Any], *, accepted: list[str]) -> tuple[list[str], bool]:
         """Return the report of what would break an upgrade, and whether it stops the run."""
         survey = _run_plan.load().survey
         if not survey.to_upgrade:
@@ -98,8 +99,8 @@ class ActionModule(_base.LocalAction):
         from ..plugin_utils._plan._run import _upgrade_facts
 
         facts = _upgrade_facts.collect(_cluster_topology.get_topology(task_vars), task_vars["hostvars"], survey=survey)
-        report, obstacles = _upgrade_risks.build_report(facts, accepted=accepted, shows_all=self.is_verbose)
-        if obstacles:
+        report, risks = _upgrade_risks.build_report(facts, accepted=accepted, shows_all=self.is_verbose)
+        if risks:
             # By the end of the run, the report has left the screen.
             _run_folder.append(_run_folder.NEXT_STEPS, [f'read the warnings above, after "{report[0]}"'])
-        return report, any(obstacle.is_error for obstacle in obstacles)
+        return report, any(risk.severity is ERROR for risk in risks)

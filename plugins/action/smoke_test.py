@@ -10,6 +10,7 @@ import secrets
 from collections.abc import Mapping
 from typing import Any
 
+from ..module_utils._problem import ERROR, Finding
 from ..module_utils._smoke import _model, _objects
 from ..plugin_utils._action import _api
 from ..plugin_utils._common._facts import _cluster_topology
@@ -41,7 +42,7 @@ def require_canary(pods: _model.CheckOutcome, canary: str) -> _model.CheckOutcom
     if canary in pods.nodes or pods.findings:
         return pods
     cause = "The node is NotReady, or has no room for two more pods."
-    return dataclasses.replace(pods, findings=[_model.SmokeFinding((canary,), "it has got no pods", cause)])
+    return dataclasses.replace(pods, findings=[Finding(ERROR, "it has got no pods", cause, (canary,))])
 
 
 class ActionModule(_api.ApiAction):
@@ -106,5 +107,5 @@ class ActionModule(_api.ApiAction):
 
 
 def _serialize_outcome(check: str, outcome: _model.CheckOutcome) -> dict[str, Any]:
-    findings = [{**dataclasses.asdict(finding), "nodes": list(finding.nodes)} for finding in outcome.findings]
+    findings = outcome.to_dict()["findings"]
     return {"name": check, "state": outcome.state, "summary": outcome.summary, "findings": findings}

@@ -45,7 +45,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
         },
     },
     "provisional": {"type": "bool", "default": False},
-    "refuses": {"type": "str", "choices": [effect.name.lower() for effect in Effect], "default": "ineffective"},
+    "refuses": {
+        "type": "str",
+        "choices": [effect.name.lower() for effect in Effect if effect > Effect.DOUBTFUL],
+        "default": "ineffective",
+    },
     "replaced": {"type": "dict", "default": {}},
     "run": {"type": "str", "default": ""},
     "saves_keys": {"type": "bool", "default": False},

@@ -23,7 +23,7 @@ from ..plugin_utils._settings._hosts import _tokens
 from ..plugin_utils._state._lock import _holder, _lock_directory
 from ..plugin_utils._state._records import _applied, _files, _memory, _version_record
 from ..plugin_utils._state._witness import _former_cluster, _host_report, _validation
-from ..plugin_utils._state._witness._categories import Kind
+from ..plugin_utils._state._witness._categories import Category
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "again": {"type": "bool", "default": False},
@@ -42,12 +42,12 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 ANSWER_SECONDS = 90
 
-WARNINGS_BY_PURPOSE: Mapping[str, tuple[Collection[Kind], str]] = {
+WARNINGS_BY_PURPOSE: Mapping[str, tuple[Collection[Category], str]] = {
     "restore": (
-        _validation.OLDER_KEY_KINDS,
+        _validation.OLDER_KEY_CATEGORIES,
         "The restore goes back to these older keys. CAs, keys and tokens that were dropped since are valid again.",
     ),
-    "use": ({Kind.NO_WITNESS}, "The run goes on with them as they are."),
+    "use": ({Category.NO_WITNESS}, "The run goes on with them as they are."),
 }
 """The accepted findings that a run warns of, and the consequence that the warning names."""
 
@@ -152,7 +152,7 @@ def _conclude(
             message = _awx.add_advice(message, task_vars, folder=topology["inventory_directory"])
         return {"failed": True, "msg": _contact.add_report(message)}
 
-    findings = [finding for finding in outcome.accepted if finding.kind != Kind.NO_WITNESS]
+    findings = [finding for finding in outcome.accepted if finding.category != Category.NO_WITNESS]
     with _memory.edit() as memory:
         if arguments["applies_settings"]:
             last_applied = None if arguments["allow_outdated"] else memory.document.applied
@@ -193,11 +193,11 @@ def _find_traces(topology: Topology, arguments: Mapping[str, Any]) -> _former_cl
 
 
 def _build_warnings(outcome: _validation.ValidationResult, *, purpose: str) -> list[str]:
-    kinds, consequence = WARNINGS_BY_PURPOSE.get(purpose, ((), ""))
-    warnings = [f"{finding.what}. {consequence}" for finding in outcome.accepted if finding.kind in kinds]
+    categories, consequence = WARNINGS_BY_PURPOSE.get(purpose, ((), ""))
+    warnings = [f"{finding.what}. {consequence}" for finding in outcome.accepted if finding.category in categories]
     warnings.extend(
         f"{finding.what}, so the run leaves them as they are. {finding.remedy}."
         for finding in outcome.accepted
-        if finding.kind == Kind.ABSENT_WORKER
+        if finding.category == Category.ABSENT_WORKER
     )
     return warnings

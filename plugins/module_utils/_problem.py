@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: problems of an inventory, as data and as text for a terminal."""
+"""Private to quorate.kubernetes: the two types for what is wrong, and their texts for a terminal.
+
+A B(problem) is in the settings, and the user corrects it there. A B(finding) is on the hosts or in the cluster.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +34,7 @@ if TYPE_CHECKING:
 class Effect(enum.IntEnum):
     """What a problem would cause, from the mildest to the worst. It decides which runs the problem stops."""
 
+    DOUBTFUL = enum.auto()  # the setting may be right, so it stops no run
     INEFFECTIVE = enum.auto()  # components start, but the setting does not do what it says
     NO_START = enum.auto()  # a component does not start
     UNUSABLE = enum.auto()  # no run can rely on the inventory
@@ -38,13 +42,14 @@ class Effect(enum.IntEnum):
 
 @dataclasses.dataclass(frozen=True)
 class Problem:
-    """One problem of the inventory.
+    """What is wrong with a setting.
 
     Attributes:
         what: what is wrong, and why it matters.
         remedy: what to do.
         hosts: the affected hosts. A problem that several hosts share is shown once.
         place: the part of the inventory if the problem does not belong to hosts, such as `group etcd`.
+        name: the flag, gate or key, if the schema of a program lacks or locks it.
     """
 
     what: str
@@ -52,6 +57,42 @@ class Problem:
     hosts: tuple[str, ...] = ()
     place: str = ""
     effect: Effect = Effect.UNUSABLE
+    name: str = ""
+
+
+class Severity(enum.Enum):
+    ERROR = enum.auto()  # something does not work, or the run must not go on
+    WARNING = enum.auto()
+    NOTE = enum.auto()
+
+
+ERROR = Severity.ERROR
+WARNING = Severity.WARNING
+NOTE = Severity.NOTE
+
+
+@dataclasses.dataclass(frozen=True)
+class Finding:
+    """What a check of the hosts or of the cluster has found.
+
+    Attributes:
+        what: what is wrong.
+        remedy: what to do, or a command that does it. Empty if C(what) says that too.
+        hosts: the affected hosts. A finding about the whole cluster has none.
+        category: by which a run groups or tolerates it.
+        also: further categories with the same cause.
+        name: by which users know it, such as a check of status, or what upgrade_accept takes.
+        since: when it began, in seconds since the epoch; 0 if unknown.
+    """
+
+    severity: Severity
+    what: str
+    remedy: str = ""
+    hosts: tuple[str, ...] = ()
+    category: str = ""
+    also: tuple[str, ...] = ()
+    name: str = ""
+    since: float = 0.0
 
 
 def show(value: Any) -> str:

@@ -133,7 +133,7 @@ def main() -> None:
             settings, connect=lambda server: _client.Client(server, context=context), ask=_dns.check_query
         )
         outcome = checks.run(module.params["check"], preview=module.check_mode)
-    module.exit_json(changed=outcome.changed, outcome=dataclasses.asdict(outcome))
+    module.exit_json(changed=outcome.changed, outcome=outcome.to_dict())
 
 
 if __name__ == "__main__":

@@ -83,8 +83,8 @@ def _explain_no_replacement(
 ) -> str:
     # The last ready pod is not evicted, so only one of the others can take over.
     if len(application.ready) == 1 and application.workload["spec"]["replicas"] > 1:
-        obstacle = _replicas.find_obstacle(application.workload, application.others, now=now)
-        return obstacle.reason if obstacle else ""
+        stall = _replicas.find_stall(application.workload, application.others, now=now)
+        return stall.reason if stall else ""
     reasons = [_explain_immovable(application, pod, leaving=leaving, nodes=nodes) for pod in application.ready]
     return reasons[0] if all(reasons) else ""
 

@@ -172,13 +172,13 @@ class Drainer:
 
     def _evict_unless_held(self, decision: _drain_plan.PodDecision) -> None:
         pod = self._pods[decision.uid]
-        with self._guard.judge(pod) as verdict:
-            if verdict.hold:
-                self._attempts[decision.uid] = _Attempts(due=time.monotonic() + SLOW_POLL_SECONDS, cause=verdict.hold)
+        with self._guard.judge(pod) as eviction:
+            if eviction.hold:
+                self._attempts[decision.uid] = _Attempts(due=time.monotonic() + SLOW_POLL_SECONDS, cause=eviction.hold)
                 return
             self._evict(decision)
-        if verdict.downtime and decision.uid in self._accepted:
-            self.downtime[str(_replicas.find_workload(pod))] = verdict.downtime
+        if eviction.downtime and decision.uid in self._accepted:
+            self.downtime[str(_replicas.find_workload(pod))] = eviction.downtime
 
     def _evict(self, decision: _drain_plan.PodDecision) -> None:
         path = _client.PODS.path(name=decision.name, namespace=decision.namespace) / "eviction"

@@ -43,7 +43,7 @@ class GuardOptions:
 
 
 @dataclasses.dataclass(frozen=True)
-class Verdict:
+class EvictionDecision:
     """Whether a pod may be evicted now.
 
     Attributes:
@@ -97,19 +97,19 @@ class ReplicaGuard:
         self._stuck_since: dict[_replicas.Workload, float] = {}
 
     @contextlib.contextmanager
-    def judge(self, pod: KubernetesObject) -> Iterator[Verdict]:
-        """Yield the verdict on a pod. Evict it within the block, during which other drains leave its workload alone."""
+    def judge(self, pod: KubernetesObject) -> Iterator[EvictionDecision]:
+        """Yield the decision on a pod. Evict it within the block, during which other drains leave its workload alone."""
         name = _replicas.find_workload(pod)
         options = self._options[pod["spec"]["nodeName"]]
         workload = self._read_workload(name, options) if name else None
         if not name or not workload:
-            yield Verdict()
+            yield EvictionDecision()
             return
         with _take_turn(workload["metadata"]["uid"]) as has_turn:
             if has_turn:
                 yield self._judge(name, workload, uid=pod["metadata"]["uid"], options=options)
             else:
-                yield Verdict(hold=f"another drain works on {name}")
+                yield EvictionDecision(hold=f"another drain works on {name}")
 
     def _read_workload(self, name: _replicas.Workload, options: GuardOptions) -> KubernetesObject | None:
         """Return a workload, unless its pods are to end anyway."""
@@ -127,7 +127,7 @@ class ReplicaGuard:
 
     def _judge(
         self, name: _replicas.Workload, workload: KubernetesObject, *, uid: str, options: GuardOptions
-    ) -> Verdict:
+    ) -> EvictionDecision:
         # Also the pod itself is read again, because it may have become ready since the drain has listed it.
         pod = None
         others = []
@@ -140,34 +140,36 @@ class ReplicaGuard:
             elif self._has_lost_node(replica):
                 continue
             elif _replicas.is_available(replica, workload, now=time.time()):
-                return Verdict()
+                return EvictionDecision()
             else:
                 has_fresh_replica = True
         if not pod or not _replicas.is_ready(pod):
-            return Verdict()
+            return EvictionDecision()
 
         all_budgets = self._client.list_objects(_client.BUDGETS.path(namespace=name.namespace))
         budgets = [budget for budget in all_budgets if _drain_plan.covers(budget, pod)]
         last = _LastReplica(name, workload, pod, others, budgets, options)
         return self._await_availability(last) if has_fresh_replica else self._judge_last_replica(last)
 
-    def _judge_last_replica(self, last: _LastReplica) -> Verdict:
+    def _judge_last_replica(self, last: _LastReplica) -> EvictionDecision:
         if _replicas.get_released_hash(last.pod):
             return self._await_replacement(last)
         if last.workload["spec"]["replicas"] == 1:
             return self._start_replacement(last)
         if last.budgets:
-            return Verdict(downtime=BY_BUDGET)
+            return EvictionDecision(downtime=BY_BUDGET)
         if last.options.last_replica == EVICT:
-            return Verdict(downtime=BY_SETTING)
+            return EvictionDecision(downtime=BY_SETTING)
         return self._await_replacement(last)
 
-    def _await_availability(self, last: _LastReplica) -> Verdict:
+    def _await_availability(self, last: _LastReplica) -> EvictionDecision:
         """Another pod is ready, but not yet for C(minReadySeconds). So the eviction is no downtime in any case."""
         is_guarded = not last.budgets and last.options.last_replica != EVICT
         if self._is_time_over() or not (is_guarded or _replicas.get_released_hash(last.pod)):
-            return Verdict()
-        return Verdict(hold=f"it stays until another pod of {last.name} has been ready for its minReadySeconds")
+            return EvictionDecision()
+        return EvictionDecision(
+            hold=f"it stays until another pod of {last.name} has been ready for its minReadySeconds"
+        )
 
     def _has_come_back(self, pod: KubernetesObject, workload: KubernetesObject) -> bool:
         """Return whether a pod came to a node despite the cordon of a drain. It ends when that node stops."""
@@ -199,37 +201,37 @@ class ReplicaGuard:
         for page in _client.list_pages(self._client, path, size=PAGE_SIZE, query=query):
             yield from (pod for pod in page.get("items") or [] if _replicas.find_workload(pod) == name)
 
-    def _start_replacement(self, last: _LastReplica) -> Verdict:
+    def _start_replacement(self, last: _LastReplica) -> EvictionDecision:
         claims = _surge.read_claims(self._client, last.pod) if last.options.surge else []
         gap = _surge.explain_gap(last.workload, last.pod, claims, is_requested=last.options.surge)
         if gap:
-            return Verdict(downtime=gap)
+            return EvictionDecision(downtime=gap)
         if _surge.would_evade(last.budgets, last.pod):
-            return Verdict(downtime=BY_BUDGET)
+            return EvictionDecision(downtime=BY_BUDGET)
         if self._is_time_over():
             return _give_up(last, "no second pod could be started in time")
         try:
             _surge.release(self._client, last.pod)
         except _client.KubernetesError as error:
             reason = f"its pod cannot be taken out of its ReplicaSet: {error}"
-            return Verdict(hold=reason) if error.is_transient else _give_up(last, reason)
+            return EvictionDecision(hold=reason) if error.is_transient else _give_up(last, reason)
         return _hold_last_replica(last.name)
 
-    def _await_replacement(self, last: _LastReplica) -> Verdict:
+    def _await_replacement(self, last: _LastReplica) -> EvictionDecision:
         now = time.time()
         unplaceable = [pod["metadata"]["name"] for pod in last.others if self._is_unplaceable(pod)]
-        obstacle = _replicas.find_obstacle(last.workload, last.others, now=now, unplaceable=unplaceable)
+        stall = _replicas.find_stall(last.workload, last.others, now=now, unplaceable=unplaceable)
         if self._is_time_over():
             if last.budgets and not last.others:
                 # A budget takes the number of replicas from the controllers of its pods. Without one, it allows nothing.
                 _surge.put_back(self._client, [last.pod])
             late = f"no other pod became ready within {self._seconds:g} s, which is half of the timeout of the drain"
-            return _give_up(last, obstacle.reason if obstacle else late)
-        if not obstacle or not obstacle.is_final:
+            return _give_up(last, stall.reason if stall else late)
+        if not stall or not stall.is_final:
             self._stuck_since.pop(last.name, None)
         elif now >= self._stuck_since.setdefault(last.name, now) + CONFIRM_SECONDS:
-            return _give_up(last, obstacle.reason)
-        return _hold_last_replica(last.name, obstacle)
+            return _give_up(last, stall.reason)
+        return _hold_last_replica(last.name, stall)
 
     def _is_unplaceable(self, pod: KubernetesObject) -> bool:
         """Return whether a pending pod stays so, whichever pods end and whichever nodes recover."""
@@ -271,19 +273,19 @@ def _is_cordoned_by_run(node: KubernetesObject) -> bool:
     return bool(node["spec"].get("unschedulable")) and _node_plan.CORDONED_BY in annotations
 
 
-def _give_up(last: _LastReplica, reason: str) -> Verdict:
+def _give_up(last: _LastReplica, reason: str) -> EvictionDecision:
     if last.options.last_replica == STOP and not last.budgets:
         raise _node_plan.NodeError(
             f"The drain has stopped before the last ready replica of {last.name}, because {reason}. "
             "Remove the cause and run again. To accept the downtime, set workers_drain_last_replica to wait "
             "(last_replica for the module)."
         )
-    return Verdict(downtime=reason)
+    return EvictionDecision(downtime=reason)
 
 
-def _hold_last_replica(name: _replicas.Workload, obstacle: _replicas.Obstacle | None = None) -> Verdict:
+def _hold_last_replica(name: _replicas.Workload, stall: _replicas.Stall | None = None) -> EvictionDecision:
     hold = f"it is the last ready replica of {name}, and stays until another one is ready"
-    return Verdict(hold=f"{hold}: {obstacle.reason}" if obstacle else hold)
+    return EvictionDecision(hold=f"{hold}: {stall.reason}" if stall else hold)
 
 
 @contextlib.contextmanager

@@ -57,7 +57,7 @@ class Workload:
 
 
 @dataclasses.dataclass(frozen=True)
-class Obstacle:
+class Stall:
     """Why a workload gets no further ready pod.
 
     Attributes:
@@ -141,9 +141,9 @@ def count_replicas(workload: KubernetesObject) -> tuple[int, int]:
     return status.get("readyReplicas", 0), workload["spec"].get("replicas", 0)
 
 
-def find_obstacle(
+def find_stall(
     workload: KubernetesObject, others: Iterable[KubernetesObject], *, now: float, unplaceable: Collection[str] = ()
-) -> Optional[Obstacle]:
+) -> Optional[Stall]:
     """Return what keeps a workload from getting a further ready pod. None if one is on its way.
 
     Args:
@@ -153,18 +153,18 @@ def find_obstacle(
         unplaceable: the names of those that no node suits.
     """
     candidates = [pod for pod in others if _takes_a_place(pod, workload)]
-    found = [_find_pod_obstacle(pod, now=now, unplaceable=unplaceable) for pod in candidates]
-    obstacles = [obstacle for obstacle in found if obstacle]
-    if len(obstacles) < len(candidates):
+    found = [_find_pod_stall(pod, now=now, unplaceable=unplaceable) for pod in candidates]
+    stalls = [stall for stall in found if stall]
+    if len(stalls) < len(candidates):
         return None
     # Any error sets this condition, and it stays until the next attempt. A webhook returns, and pods free their quota.
     failure = _readiness.get_condition(workload, "ReplicaFailure")
     if failure.get("status") == "True":
-        return Obstacle(f"no new pod can be created: {failure.get('message', '').rstrip('.')}")
-    if not obstacles:
+        return Stall(f"no new pod can be created: {failure.get('message', '').rstrip('.')}")
+    if not stalls:
         return None
-    is_final = all(obstacle.is_final for obstacle in obstacles) and not _will_create_pod(workload, candidates)
-    return Obstacle(obstacles[0].reason, is_final)
+    is_final = all(stall.is_final for stall in stalls) and not _will_create_pod(workload, candidates)
+    return Stall(stalls[0].reason, is_final)
 
 
 def _takes_a_place(pod: KubernetesObject, workload: KubernetesObject) -> bool:
@@ -184,22 +184,22 @@ def _will_create_pod(workload: KubernetesObject, stuck: Sequence[KubernetesObjec
     return bool(len(stuck) + 1 < spec["replicas"])
 
 
-def _find_pod_obstacle(pod: KubernetesObject, *, now: float, unplaceable: Collection[str]) -> Optional[Obstacle]:
+def _find_pod_stall(pod: KubernetesObject, *, now: float, unplaceable: Collection[str]) -> Optional[Stall]:
     metadata = pod["metadata"]
     name = metadata["name"]
     if metadata.get("deletionTimestamp"):
         is_broken = now > parse_api_time(metadata["deletionTimestamp"]) + BROKEN_SECONDS
-        return Obstacle(f"its pod {name} does not terminate", is_final=True) if is_broken else None
+        return Stall(f"its pod {name} does not terminate", is_final=True) if is_broken else None
     if is_ready(pod):
-        return Obstacle(f"its new pod {name} ignores the cordon, and runs on a drained node", is_final=True)
+        return Stall(f"its new pod {name} ignores the cordon, and runs on a drained node", is_final=True)
 
     scheduled = _readiness.get_condition(pod, "PodScheduled")
     if is_unschedulable(pod):
         verdict = scheduled.get("message", "").partition(". ")[0]
-        return Obstacle(f"no node takes its pod {name} ({verdict.rstrip('.')})", is_final=name in unplaceable)
+        return Stall(f"no node takes its pod {name} ({verdict.rstrip('.')})", is_final=name in unplaceable)
 
     condition = _readiness.get_condition(pod, "Ready") or scheduled
     changed = condition.get("lastTransitionTime") or metadata["creationTimestamp"]
     if pod["spec"].get("nodeName") and now > parse_api_time(changed) + BROKEN_SECONDS:
-        return Obstacle(f"its pod {name} has not been ready since {changed}", is_final=True)
+        return Stall(f"its pod {name} has not been ready since {changed}", is_final=True)
     return None

@@ -10,9 +10,9 @@ from collections.abc import Callable, Collection, Sequence
 
 from .._kubernetes import _client
 from .._kubernetes._model import KubernetesObject
-from .._problem import to_one_line
+from .._problem import ERROR, Finding, to_one_line
 from . import _cluster, _dns, _node_findings, _objects, _web
-from ._model import CheckOutcome, SmokeFinding
+from ._model import CheckOutcome
 from ._objects import BALANCED, READER, WRITER
 
 PROVISIONER_CAUSE = (
@@ -74,25 +74,25 @@ class AddonChecks:
         _cluster.wait(lambda: _node_findings.has_ended(self.cluster.read("Pod", name)), seconds=self.seconds)
         return self.cluster.read("Pod", name)
 
-    def _explain_storage_failure(self, pod: KubernetesObject) -> SmokeFinding:
+    def _explain_storage_failure(self, pod: KubernetesObject) -> Finding:
         name = pod["metadata"]["name"]
         claim = self.objects.namespace
         if self.cluster.read("PersistentVolumeClaim", claim)["status"].get("phase") != "Bound":
             reason = self.cluster.read_events(claim).get("ProvisioningFailed")
             if not reason:
                 reason = self.cluster.read_events(name).get("FailedScheduling")
-            return SmokeFinding(
-                (), f"a PVC is not bound: {to_one_line(reason or 'no volume was created')}", PROVISIONER_CAUSE
+            return Finding(
+                ERROR, f"a PVC is not bound: {to_one_line(reason or 'no volume was created')}", PROVISIONER_CAUSE
             )
         for container in pod["status"].get("containerStatuses") or ():
             ended = container["state"].get("terminated")
             if ended:
                 reason = to_one_line(ended.get("message") or f"exit code {ended['exitCode']}")
                 verb = "write to a volume" if name == WRITER else "read what another pod has written"
-                return SmokeFinding((pod["spec"]["nodeName"],), f"a pod cannot {verb}: {reason}", DISK_CAUSE)
+                return Finding(ERROR, f"a pod cannot {verb}: {reason}", DISK_CAUSE, (pod["spec"]["nodeName"],))
         return _node_findings.explain_pod_failure(pod, events=self.cluster.list_warnings())
 
-    def await_volume_deletion(self) -> list[SmokeFinding]:
+    def await_volume_deletion(self) -> list[Finding]:
         """Wait until the provisioner has deleted the volumes of ended tests. It deletes the directory first."""
 
         def list_remaining() -> list[str]:
@@ -102,7 +102,7 @@ class AddonChecks:
 
         _cluster.wait(lambda: not list_remaining(), seconds=self.seconds)
         return [
-            SmokeFinding((), f"the PersistentVolume {name} of a test is not deleted", PROVISIONER_CAUSE)
+            Finding(ERROR, f"the PersistentVolume {name} of a test is not deleted", PROVISIONER_CAUSE)
             for name in list_remaining()
         ]
 
@@ -117,7 +117,7 @@ class AddonChecks:
             outcome = CheckOutcome(self.nodes, "addons_load_balancer_addresses has no free IPv4 address", skipped=True)
         else:
             what = f"a Service gets no address: {to_one_line(self._read_allocation_error() or 'no controller has answered')}"
-            outcome = CheckOutcome(self.nodes, "a Service of this type", [SmokeFinding((), what, CONTROLLER_CAUSE)])
+            outcome = CheckOutcome(self.nodes, "a Service of this type", [Finding(ERROR, what, CONTROLLER_CAUSE)])
         # A Service of the user may wait for the address.
         self.cluster.delete("Service", BALANCED)
         return outcome
@@ -134,15 +134,15 @@ class AddonChecks:
         """Return whether all addresses are in use. MetalLB gives the same reason if it has no pool at all."""
         return "no available IPs" in self._read_allocation_error() and self.cluster.has_address_pool()
 
-    def _check_address(self, address: str, ask: Callable[[_dns.DnsQuery], str]) -> list[SmokeFinding]:
+    def _check_address(self, address: str, ask: Callable[[_dns.DnsQuery], str]) -> list[Finding]:
         # On a node, kube-proxy serves the address even if nobody announces it to other machines.
         if not _cluster.wait(lambda: "nodeAssigned" in self.cluster.read_events(BALANCED), seconds=self.seconds / 2):
-            return [SmokeFinding((), f"no node announces {address}", SPEAKER_CAUSE)]
+            return [Finding(ERROR, f"no node announces {address}", SPEAKER_CAUSE)]
         query = _dns.DnsQuery(
             address, _objects.SERVICE_PORT, _objects.build_query_name(), tcp=True, expected=_objects.SERVER
         )
         error = self._retry(lambda: ask(query))
-        return [SmokeFinding((), f"a request to {address} fails: {error}", ADDRESS_CAUSE)] if error else []
+        return [Finding(ERROR, f"a request to {address} fails: {error}", ADDRESS_CAUSE)] if error else []
 
     def check_ingress(self) -> CheckOutcome:
         """Check that Traefik serves an Ingress and an HTTPRoute."""
@@ -155,9 +155,9 @@ class AddonChecks:
             findings += self._check_route(route["kind"], address)
         return CheckOutcome(self.nodes, "an Ingress and an HTTPRoute, through Traefik", findings)
 
-    def _check_route(self, kind: str, address: str) -> list[SmokeFinding]:
+    def _check_route(self, kind: str, address: str) -> list[Finding]:
         error = self._retry(lambda: _web.check_request(address, self.objects.build_host_name(kind)))
-        return [SmokeFinding((), f"a request to an {kind} fails: {to_one_line(error)}", TRAEFIK_CAUSE)] if error else []
+        return [Finding(ERROR, f"a request to an {kind} fails: {to_one_line(error)}", TRAEFIK_CAUSE)] if error else []
 
     def _retry(self, send: Callable[[], str]) -> str:
         """Repeat a request until it succeeds. Return its error if it still fails when the time is over."""

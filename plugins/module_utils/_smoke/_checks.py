@@ -18,9 +18,9 @@ from typing import NamedTuple, TypeVar
 
 from .._kubernetes import _client, _readiness
 from .._kubernetes._model import KubernetesObject
-from .._problem import show_hosts, to_one_line
+from .._problem import ERROR, Finding, show_hosts, to_one_line
 from . import _addon_checks, _cluster, _dns, _network_findings, _node_findings, _objects, _scheduler_findings
-from ._model import LARGE, TCP, UDP, CheckOutcome, SmokeFinding, format_count, merge_findings
+from ._model import LARGE, TCP, UDP, CheckOutcome, format_count, merge_findings
 from ._network_findings import NetworkPath
 from ._objects import CLIENT, ROLLING, SERVER, build_pod_name
 
@@ -184,7 +184,7 @@ class SmokeTest:
         pods = self._cluster.list_pods(role, names=names.values())
         return {node: pods[name] for node, name in names.items()}
 
-    def _explain_pod_failures(self, pods: Sequence[KubernetesObject]) -> list[SmokeFinding]:
+    def _explain_pod_failures(self, pods: Sequence[KubernetesObject]) -> list[Finding]:
         events = self._cluster.list_warnings() if pods else []
         return merge_findings(_node_findings.explain_pod_failure(pod, events=events) for pod in pods)
 
@@ -321,12 +321,12 @@ class SmokeTest:
             any_node={node: failed[_objects.ANY_NODE, node] for node in clients},
             same_node={node: failed[_objects.SAME_NODE, node] for node in clients},
         )
-        working = [node for node in self._nodes if not any(node in finding.nodes for finding in findings)]
+        working = [node for node in self._nodes if not any(node in finding.hosts for finding in findings)]
         if not findings:
             findings = self._check_service_from_host()
         return CheckOutcome(working, f"from {format_count(len(clients), 'node')}, with TCP and UDP", findings)
 
-    def _check_service_from_host(self) -> list[SmokeFinding]:
+    def _check_service_from_host(self) -> list[Finding]:
         """Check that this master reaches a Service. Pods always have a default route, but a host may have none."""
         runner = self._settings.runner
         address = self._cluster.read("Service", _objects.ANY_NODE)["spec"]["clusterIP"]
@@ -437,7 +437,7 @@ class SmokeTest:
                 return CheckOutcome(
                     self._nodes,
                     summary,
-                    [SmokeFinding(stale, "its pods do not reach the new pods of a Deployment", cause)],
+                    [Finding(ERROR, "its pods do not reach the new pods of a Deployment", cause, stale)],
                 )
         if not all(answered):
             what = (
@@ -448,7 +448,7 @@ class SmokeTest:
                 f"kube-proxy there needs more than {_objects.DRAIN_SECONDS} s to follow changes of endpoints. "
                 "Check its load, and that of the masters."
             )
-            return CheckOutcome(self._nodes, summary, [SmokeFinding((self._nodes[0],), what, cause)])
+            return CheckOutcome(self._nodes, summary, [Finding(ERROR, what, cause, (self._nodes[0],))])
         return CheckOutcome(
             self._nodes, f"{summary}, which answered {format_count(len(answered), 'request')} meanwhile"
         )
@@ -459,13 +459,13 @@ class SmokeTest:
     def _is_rolled_out(self) -> bool:
         return self._read_rollout().ready
 
-    def _explain_rollout_failure(self) -> list[SmokeFinding]:
+    def _explain_rollout_failure(self) -> list[Finding]:
         pods = [pod for pod in self._cluster.list_pods(ROLLING).values() if not _node_findings.is_ready(pod)]
         findings = self._explain_pod_failures(pods)
         if findings:
             return findings
         what = f"a Deployment is not rolled out: {to_one_line(self._read_rollout().reason)}"
-        return [SmokeFinding((), what, CONTROLLERS_CAUSE)]
+        return [Finding(ERROR, what, CONTROLLERS_CAUSE)]
 
     def _clean_up(self) -> CheckOutcome:
         """Remove the objects of the test, and report what stays."""
@@ -494,7 +494,7 @@ class SmokeTest:
         for name, namespace in list_remaining().items():
             state = _readiness.check_deletion({**namespace, "kind": "Namespace"})
             findings.append(
-                SmokeFinding((), f"the namespace {name} stays Terminating: {to_one_line(state.reason)}", cause)
+                Finding(ERROR, f"the namespace {name} stays Terminating: {to_one_line(state.reason)}", cause)
             )
         if self._settings.volume_image:
             volume_findings = self._addons.await_volume_deletion()

@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Collection, Iterable, Sequence
+from typing import Any
 
 from .._component_table import ADDONS
+from .._problem import ERROR, Finding
 
 CHECKS = {
     "nodes": "Nodes are Ready",
@@ -37,35 +39,20 @@ LARGE = "large TCP packets"
 
 
 @dataclasses.dataclass(frozen=True)
-class SmokeFinding:
-    """Something that does not work.
-
-    Attributes:
-        nodes: the nodes to look at. Empty if it concerns the whole cluster.
-        what: what was observed.
-        cause: the likely cause, and what to do.
-    """
-
-    nodes: tuple[str, ...]
-    what: str
-    cause: str
-
-
-@dataclasses.dataclass(frozen=True)
 class CheckOutcome:
     """The result of a check.
 
     Attributes:
         nodes: the nodes that the next checks use. A broken node is left out, so that it is reported once.
         summary: what was tested, or why nothing was.
-        findings: what does not work.
+        findings: what does not work. The remedy of each names the likely cause.
         skipped: whether nothing was tested.
         changed: whether objects of an earlier test were removed.
     """
 
     nodes: Sequence[str]
     summary: str
-    findings: Sequence[SmokeFinding] = ()
+    findings: Sequence[Finding] = ()
     skipped: bool = False
     changed: bool = False
 
@@ -75,18 +62,25 @@ class CheckOutcome:
             return FAILED
         return SKIPPED if self.skipped else PASSED
 
+    def to_dict(self) -> dict[str, Any]:
+        """Return the outcome as the module returns it."""
+        findings = [
+            {"nodes": list(finding.hosts), "what": finding.what, "cause": finding.remedy} for finding in self.findings
+        ]
+        return {**dataclasses.asdict(self), "findings": findings}
+
 
 def select_checks(kinds: Collection[str]) -> dict[str, str]:
     """Return the checks for a cluster whose nodes have these kinds."""
     return {check: title for check, title in CHECKS.items() if check in kinds or check not in ADDONS}
 
 
-def merge_findings(findings: Iterable[SmokeFinding]) -> list[SmokeFinding]:
+def merge_findings(findings: Iterable[Finding]) -> list[Finding]:
     """Merge the findings of all nodes with the same observation and cause."""
     nodes: dict[tuple[str, str], set[str]] = {}
     for finding in findings:
-        nodes.setdefault((finding.what, finding.cause), set()).update(finding.nodes)
-    return [SmokeFinding(tuple(sorted(names)), what, cause) for (what, cause), names in nodes.items()]
+        nodes.setdefault((finding.what, finding.remedy), set()).update(finding.hosts)
+    return [Finding(ERROR, what, cause, tuple(sorted(names))) for (what, cause), names in nodes.items()]
 
 
 def format_count(number: int, noun: str) -> str:

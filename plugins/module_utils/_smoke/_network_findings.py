@@ -8,8 +8,8 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from .._problem import show_hosts
-from ._model import LARGE, TCP, UDP, SmokeFinding, merge_findings
+from .._problem import ERROR, Finding, show_hosts
+from ._model import LARGE, TCP, UDP, merge_findings
 
 MAX_PEERS = 9
 """Number of other nodes that each client sends to. So the requests grow with the nodes, and not with their square."""
@@ -66,7 +66,7 @@ def plan_paths(sources: Collection[str], targets: Sequence[str]) -> list[Network
     return planned
 
 
-def judge_network(results: PathFailures) -> tuple[list[SmokeFinding], set[str]]:
+def judge_network(results: PathFailures) -> tuple[list[Finding], set[str]]:
     """Return the findings, and the nodes that later checks must leave out.
 
     A node is blamed only if a path without it works.
@@ -82,19 +82,19 @@ def judge_network(results: PathFailures) -> tuple[list[SmokeFinding], set[str]]:
             f"node{_describe_kinds(between_nodes.values())}"
         )
         cause = _choose_cause(between_nodes.values(), f"{FIREWALL_CAUSE} Or: {NODE_CAUSE}")
-        findings.append(SmokeFinding(tuple(sorted(sources | blamed)), what, cause))
+        findings.append(Finding(ERROR, what, cause, tuple(sorted(sources | blamed))))
     else:
         for node, (what, failed) in _find_broken_nodes(between_nodes).items():
             blamed.add(node)
-            findings.append(SmokeFinding((node,), what + _describe_kinds(failed), _choose_cause(failed, NODE_CAUSE)))
+            findings.append(Finding(ERROR, what + _describe_kinds(failed), _choose_cause(failed, NODE_CAUSE), (node,)))
     unexplained = {path: kinds for path, kinds in results.items() if kinds and not {path.source, path.target} & blamed}
     for path, kinds in unexplained.items():
         if path.source != path.target:
             what = f"requests from {path.source} do not reach a pod on {path.target}{_describe_kinds([kinds])}"
-            findings.append(SmokeFinding((path.source, path.target), what, _choose_cause([kinds], FIREWALL_CAUSE)))
+            findings.append(Finding(ERROR, what, _choose_cause([kinds], FIREWALL_CAUSE), (path.source, path.target)))
         else:
             what = f"requests do not reach a pod on the same node{_describe_kinds([kinds])}"
-            findings.append(SmokeFinding((path.source,), what, BRIDGE_CAUSE))
+            findings.append(Finding(ERROR, what, BRIDGE_CAUSE, (path.source,)))
     return merge_findings(findings), blamed | {path.target for path in unexplained}
 
 
@@ -143,7 +143,7 @@ def _choose_cause(failed: Iterable[Collection[str]], otherwise: str) -> str:
 
 def judge_services(
     *, any_node: Mapping[str, Collection[str]], same_node: Mapping[str, Collection[str]]
-) -> list[SmokeFinding]:
+) -> list[Finding]:
     """Return the findings for the failed kinds of requests of each node, to a Service with endpoints on all nodes, and
     to one with a local endpoint.
     """
@@ -157,14 +157,16 @@ def judge_services(
         if kinds:
             # With one node, every endpoint is local.
             cause = proxy_cause if len(any_node) > 1 else f"{proxy_cause} Or: {bridge_cause}"
-            findings.append(SmokeFinding((node,), f"its pods do not reach a Service{_describe_kinds([kinds])}", cause))
+            findings.append(
+                Finding(ERROR, f"its pods do not reach a Service{_describe_kinds([kinds])}", cause, (node,))
+            )
         elif same_node[node]:
             what = f"its pods do not reach a Service's endpoint on the same node{_describe_kinds([same_node[node]])}"
-            findings.append(SmokeFinding((node,), what, bridge_cause))
+            findings.append(Finding(ERROR, what, bridge_cause, (node,)))
     return merge_findings(findings)
 
 
-def judge_service_from_host(master: str, error: str) -> list[SmokeFinding]:
+def judge_service_from_host(master: str, error: str) -> list[Finding]:
     """Return the findings for the error of a master's own request to a Service that pods reach."""
     if not error:
         return []
@@ -173,10 +175,10 @@ def judge_service_from_host(master: str, error: str) -> list[SmokeFinding]:
         "It has no route to the Service network, or its firewall drops the packets. "
         "See docs/downloads.md#route-the-service-network."
     )
-    return [SmokeFinding((master,), what, cause)]
+    return [Finding(ERROR, what, cause, (master,))]
 
 
-def judge_dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str]) -> list[SmokeFinding]:
+def judge_dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str]) -> list[Finding]:
     """Return the findings for look-ups.
 
     Args:
@@ -184,11 +186,12 @@ def judge_dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str,
         servers: for each node with a ready DNS server, the error if this server is asked directly, or an empty text.
     """
     findings = [
-        SmokeFinding(
-            (node,),
+        Finding(
+            ERROR,
             f"the DNS server on this node does not resolve a new Service: {error}",
             "The network of the node is broken, or CoreDNS does not reach the API. "
             "Read kubectl logs -n kube-system -l k8s-app=kube-dns.",
+            (node,),
         )
         for node, error in servers.items()
         if error
@@ -207,8 +210,11 @@ def judge_dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str,
             "Check clusterDNS of the kubelet, the Service kube-dns, and NetworkPolicies in kube-system."
         )
     findings = [
-        SmokeFinding(
-            (node,), f"its pods do not resolve a Service{_describe_kinds([errors])}: {min(errors.values())}", cause
+        Finding(
+            ERROR,
+            f"its pods do not resolve a Service{_describe_kinds([errors])}: {min(errors.values())}",
+            cause,
+            (node,),
         )
         for node, errors in clients.items()
         if errors

@@ -12,8 +12,8 @@ from typing import Any
 
 from .._kubernetes import _readiness
 from .._kubernetes._model import KubernetesObject
-from .._problem import show_hosts, to_one_line
-from ._model import CheckOutcome, SmokeFinding, format_count, merge_findings
+from .._problem import ERROR, Finding, show_hosts, to_one_line
+from ._model import CheckOutcome, format_count, merge_findings
 
 # Words in the message of a kubelet, and the cause that they point to. The first match counts.
 POD_CAUSES = (
@@ -68,14 +68,14 @@ def select_nodes(
         summary += f"; the test uses a sample of {len(chosen)}"
     if left_out and not chosen:
         remedy = "Uncordon a node, or add -e smoke_test_cordoned=true."
-        findings.append(SmokeFinding(tuple(left_out), "every Ready node is cordoned", remedy))
+        findings.append(Finding(ERROR, "every Ready node is cordoned", remedy, tuple(left_out)))
     return CheckOutcome(chosen, summary, findings)
 
 
-def _judge_node(name: str, node: KubernetesObject | None) -> SmokeFinding | None:
+def _judge_node(name: str, node: KubernetesObject | None) -> Finding | None:
     if node is None:
         cause = "The Node was deleted, or the host has never joined. Run the playbook site."
-        return SmokeFinding((name,), "the cluster has no such Node", cause)
+        return Finding(ERROR, "the cluster has no such Node", cause, (name,))
     ready = _readiness.get_condition(node, "Ready")
     if ready.get("status") == "True":
         return None
@@ -89,7 +89,7 @@ def _judge_node(name: str, node: KubernetesObject | None) -> SmokeFinding | None
             "The host or its kubelet is down, or does not reach the API. "
             "See docs/troubleshooting.md#a-node-is-notready."
         )
-    return SmokeFinding((name,), f"NotReady: {to_one_line(reason)}", cause)
+    return Finding(ERROR, f"NotReady: {to_one_line(reason)}", cause, (name,))
 
 
 def _choose_sample(nodes: Mapping[str, KubernetesObject], *, runner: str, size: int, seed: str) -> list[str]:
@@ -124,7 +124,7 @@ def is_node_full(pod: KubernetesObject) -> bool:
     return (pod.get("status") or {}).get("reason") == "OutOfpods"
 
 
-def explain_pod_failure(pod: KubernetesObject, *, events: Iterable[KubernetesObject]) -> SmokeFinding:
+def explain_pod_failure(pod: KubernetesObject, *, events: Iterable[KubernetesObject]) -> Finding:
     """Return why a pod is not ready. Only its warning events say why a sandbox cannot be created."""
     name = pod["metadata"]["name"]
     node = pod["spec"].get("nodeName")
@@ -136,14 +136,14 @@ def explain_pod_failure(pod: KubernetesObject, *, events: Iterable[KubernetesObj
     what = f"a pod does not start: {to_one_line(warnings[-1] if warnings else state)}"
     if not node:
         cause = "The scheduler finds no node, or does not run. Read journalctl -u kube-scheduler on the masters."
-        return SmokeFinding((), what, cause)
+        return Finding(ERROR, what, cause)
     for keywords, cause in POD_CAUSES:
         if any(keyword in text for keyword in keywords):
-            return SmokeFinding((node,), what, cause)
-    return SmokeFinding((node,), what, DEFAULT_POD_CAUSE)
+            return Finding(ERROR, what, cause, (node,))
+    return Finding(ERROR, what, DEFAULT_POD_CAUSE, (node,))
 
 
-def judge_kubelet_access(node: str, *, logs: str, execute: str) -> list[SmokeFinding]:
+def judge_kubelet_access(node: str, *, logs: str, execute: str) -> list[Finding]:
     """Return the findings for the errors of logs and exec on a node."""
     if not logs and not execute:
         return []
@@ -152,7 +152,7 @@ def judge_kubelet_access(node: str, *, logs: str, execute: str) -> list[SmokeFin
             "The streaming server of the container runtime fails, or a policy forbids exec. "
             "Read the journal of the runtime there."
         )
-        return [SmokeFinding((node,), f"exec fails: {to_one_line(execute)}", cause)]
+        return [Finding(ERROR, f"exec fails: {to_one_line(execute)}", cause, (node,))]
     if "x509" in logs or "tls:" in logs:
         cause = "The API server and the kubelet do not accept each other's certificate. Run the playbook site."
     elif "Forbidden" in logs or "Unauthorized" in logs:
@@ -160,4 +160,4 @@ def judge_kubelet_access(node: str, *, logs: str, execute: str) -> list[SmokeFin
     else:
         cause = "The API server does not reach the kubelet. Check that firewalls allow TCP port 10250 from the masters."
     commands = "logs and exec" if execute else "logs"
-    return [SmokeFinding((node,), f"{commands} fail: {to_one_line(logs)}", cause)]
+    return [Finding(ERROR, f"{commands} fail: {to_one_line(logs)}", cause, (node,))]

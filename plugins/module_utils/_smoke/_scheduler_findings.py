@@ -15,9 +15,8 @@ from typing import Any
 
 from .._kubernetes import _readiness
 from .._kubernetes._model import KubernetesObject
-from .._problem import to_one_line
+from .._problem import ERROR, Finding, to_one_line
 from . import _objects
-from ._model import SmokeFinding
 
 CONFIGURATION_CAUSE = "The configuration of the scheduler turns this rule off, or an admission webhook changes pods."
 
@@ -111,23 +110,23 @@ def is_decided(case: SchedulingCase, pod: KubernetesObject) -> bool:
     return bool(pod["spec"].get("nodeName")) or (not case.allowed and _is_refused(pod))
 
 
-def judge_placement(case: SchedulingCase, pod: KubernetesObject) -> list[SmokeFinding]:
+def judge_placement(case: SchedulingCase, pod: KubernetesObject) -> list[Finding]:
     """Return what is wrong with the place of a pod."""
     node = pod["spec"].get("nodeName")
     if node:
         return (
             []
             if node in case.allowed
-            else [SmokeFinding((node,), f"it got a pod that {case.description}", CONFIGURATION_CAUSE)]
+            else [Finding(ERROR, f"it got a pod that {case.description}", CONFIGURATION_CAUSE, (node,))]
         )
     scheduled = _readiness.get_condition(pod, "PodScheduled")
     if not scheduled:
         cause = "No kube-scheduler runs or holds the lease. Read its journal on the masters."
-        return [SmokeFinding((), "no scheduler looks at new pods", cause)]
+        return [Finding(ERROR, "no scheduler looks at new pods", cause)]
     if not case.allowed and _is_refused(pod):
         return []
     what = f"a pod that {case.description} stays Pending: {to_one_line(_readiness.explain_condition(scheduled, absent=''))}"
-    return [SmokeFinding(tuple(case.allowed), what, f"The node is full. If not: {CONFIGURATION_CAUSE}")]
+    return [Finding(ERROR, what, f"The node is full. If not: {CONFIGURATION_CAUSE}", tuple(case.allowed))]
 
 
 def _is_refused(pod: KubernetesObject) -> bool:

@@ -66,7 +66,7 @@ class WebhookBackend:
 
 
 @dataclasses.dataclass(frozen=True)
-class BackendProblem:
+class CallFailure:
     """Why a backend cannot be called. C(in_service) says that the user should inspect the Service, not the webhook."""
 
     cause: str
@@ -107,17 +107,17 @@ def probe_webhooks(context: ProbeContext) -> Iterator[Symptom]:
     ready_services = find_ready_services(context, backends)
     with ThreadPoolExecutor(8) as pool:
         results = pool.map(lambda backend: _check_backend(context, backend, ready_services=ready_services), backends)
-        problems = dict(zip(backends, results))
+        failures = dict(zip(backends, results))
     for backend, template in webhooks:
-        problem = problems.get(backend)
-        if problem is None:
+        failure = failures.get(backend)
+        if failure is None:
             continue
         # An uninstall keeps the CRDs of an operator. Without objects, they need no conversion.
-        if template.kind == CRD_KIND and problem.cause == NO_SERVICE and _has_no_objects(context, template.name):
+        if template.kind == CRD_KIND and failure.cause == NO_SERVICE and _has_no_objects(context, template.name):
             continue
-        is_serious = template.is_serious and problem.is_certain
-        symptom = dataclasses.replace(template, cause=f"{backend} {problem.cause}", is_serious=is_serious)
-        if problem.in_service:
+        is_serious = template.is_serious and failure.is_certain
+        symptom = dataclasses.replace(template, cause=f"{backend} {failure.cause}", is_serious=is_serious)
+        if failure.in_service:
             symptom = dataclasses.replace(symptom, kind="service", namespace=backend.namespace, name=backend.name)
         yield symptom
 
@@ -166,27 +166,27 @@ def _takes_connections(endpoint: KubernetesObject) -> bool:
 
 def _check_backend(
     context: ProbeContext, backend: WebhookBackend, *, ready_services: Optional[Collection[tuple[str, str]]]
-) -> Optional[BackendProblem]:
+) -> Optional[CallFailure]:
     """Try to reach a backend as an API server does, which connects to the cluster IP of a Service."""
     if not backend.namespace:
         return check_connection(backend, address=backend.name, name=backend.name)
     service = context.get(_reader.SERVICES, name=backend.name, namespace=backend.namespace)
     if service is None:
-        return BackendProblem(NO_SERVICE)
+        return CallFailure(NO_SERVICE)
     spec = service["spec"]
     name = f"{backend.name}.{backend.namespace}.svc"
     if spec.get("type") == "ExternalName":
         return check_connection(backend, address=spec["externalName"], name=name)
     if spec.get("clusterIP") == "None":
-        return BackendProblem("has no cluster IP", in_service=True)
+        return CallFailure("has no cluster IP", in_service=True)
     if all(port["port"] != backend.port for port in spec.get("ports") or []):
-        return BackendProblem(f"has no port {backend.port}", in_service=True)
+        return CallFailure(f"has no port {backend.port}", in_service=True)
     if ready_services is not None and (backend.namespace, backend.name) not in ready_services:
-        return BackendProblem("has no ready endpoint", in_service=True)
+        return CallFailure("has no ready endpoint", in_service=True)
     return check_connection(backend, address=spec["clusterIP"], name=name)
 
 
-def check_connection(backend: WebhookBackend, *, address: str, name: str) -> Optional[BackendProblem]:
+def check_connection(backend: WebhookBackend, *, address: str, name: str) -> Optional[CallFailure]:
     """Connect with TLS, and send no request."""
     tls_context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     tls_context.verify_flags |= getattr(ssl, "VERIFY_X509_PARTIAL_CHAIN", 0x80000)
@@ -196,26 +196,26 @@ def check_connection(backend: WebhookBackend, *, address: str, name: str) -> Opt
         else:
             tls_context.load_default_certs()
     except (ssl.SSLError, ValueError):
-        return BackendProblem("cannot be verified, because the caBundle has no certificate")
+        return CallFailure("cannot be verified, because the caBundle has no certificate")
     try:
         with socket.create_connection((address, backend.port), timeout=CONNECT_SECONDS) as connection:
             return _check_handshake(tls_context, connection, name=name)
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", "") or error
-        return BackendProblem(f"does not answer ({reason})", in_service=bool(backend.namespace))
+        return CallFailure(f"does not answer ({reason})", in_service=bool(backend.namespace))
 
 
-def _check_handshake(tls_context: ssl.SSLContext, connection: socket.socket, *, name: str) -> Optional[BackendProblem]:
+def _check_handshake(tls_context: ssl.SSLContext, connection: socket.socket, *, name: str) -> Optional[CallFailure]:
     try:
         tls_context.wrap_socket(connection, server_hostname=name).close()
     except ssl.SSLCertVerificationError as error:
         if error.verify_code in (*REJECTED_BY_GO_TOO, SELF_SIGNED):
-            return BackendProblem(
+            return CallFailure(
                 f"has a certificate that is not trusted ({error.verify_message})",
                 is_certain=error.verify_code != SELF_SIGNED,
             )
     except ssl.SSLError as error:
         # An alert is an answer. The server may want the client certificate of the API server.
         if "ALERT" not in str(error.reason):
-            return BackendProblem(f"does not speak TLS ({error.reason or 'it closes the connection'})")
+            return CallFailure(f"does not speak TLS ({error.reason or 'it closes the connection'})")
     return None

@@ -17,7 +17,7 @@ from typing import Any
 from ...module_utils._problem import show_hosts, to_one_line
 from .._common._run_files import _run_folder
 from . import _contact_causes, _ssh_login
-from ._contact_causes import ContactProblem
+from ._contact_causes import ContactFailure
 
 FOLDER = "contact"
 HEADING = "The run cannot use these hosts:"
@@ -34,7 +34,7 @@ OLD_PYTHON = ("Ansible requires Python", "ansible-core requires a minimum of Pyt
 """How Ansible's own code in a module refuses to run."""
 
 
-def explain_error(error: str, connection: Any, *, host: str) -> ContactProblem | None:
+def explain_error(error: str, connection: Any, *, host: str) -> ContactFailure | None:
     """Return the problem that an error of a connection shows, if it is a known one."""
 
     def read_login() -> _ssh_login.Login:
@@ -45,7 +45,7 @@ def explain_error(error: str, connection: Any, *, host: str) -> ContactProblem |
     )
 
 
-def explain_result(result: Mapping[str, Any], connection: Any, *, host: str) -> ContactProblem | None:
+def explain_result(result: Mapping[str, Any], connection: Any, *, host: str) -> ContactFailure | None:
     """Return why a module or a shell has not started, if that is known. What a module itself reports is left alone."""
     if not result.get("failed"):
         # A module, such as command, also returns changed.
@@ -82,7 +82,7 @@ def shorten(message: str) -> str:
     return to_one_line(message) or "it is unreachable"
 
 
-def remember(host: str, problem: ContactProblem | None) -> None:
+def remember(host: str, problem: ContactFailure | None) -> None:
     """Store the outcome of the last contact with a host. Each host has a file, because tasks run in parallel."""
     name = _get_file_name(host)
     if problem:
@@ -91,12 +91,12 @@ def remember(host: str, problem: ContactProblem | None) -> None:
         _run_folder.path(name).unlink(missing_ok=True)
 
 
-def read_problem(host: str) -> ContactProblem | None:
+def read_problem(host: str) -> ContactFailure | None:
     entry = _run_folder.read(_get_file_name(host))
-    return ContactProblem(**entry[1]) if entry else None
+    return ContactFailure(**entry[1]) if entry else None
 
 
-def read_problems(hosts: Collection[str] | None = None) -> dict[str, ContactProblem]:
+def read_problems(hosts: Collection[str] | None = None) -> dict[str, ContactFailure]:
     """Return the problem of each host whose last contact has failed for a known cause. By default, of all hosts."""
     problems = {}
     for path in _run_folder.path(FOLDER).glob("*"):
@@ -104,7 +104,7 @@ def read_problems(hosts: Collection[str] | None = None) -> dict[str, ContactProb
         entry = None if path.suffix else _run_folder.read(f"{FOLDER}/{path.name}")
         if entry:
             host, fields = entry
-            problems[host] = ContactProblem(**fields)
+            problems[host] = ContactFailure(**fields)
     return {host: problems[host] for host in sorted(problems) if hosts is None or host in hosts}
 
 
@@ -112,7 +112,7 @@ def _get_file_name(host: str) -> str:
     return f"{FOLDER}/{hashlib.sha256(host.encode()).hexdigest()}"
 
 
-def format_report(problems: Mapping[str, ContactProblem]) -> list[str]:
+def format_report(problems: Mapping[str, ContactFailure]) -> list[str]:
     """Return the lines that name each cause with its hosts, its remedy and the commands."""
     hosts_by_cause: dict[str, list[str]] = {}
     for host, problem in problems.items():

@@ -137,7 +137,7 @@ def _run_with_remedy(action: ActionBase, work: Callable[[], dict[str, Any]], *, 
     return {"failed": True, "msg": str(problem)} if problem else result
 
 
-def _explain_by_second_login(action: ActionBase, *, host: str) -> _contact_causes.ContactProblem | None:
+def _explain_by_second_login(action: ActionBase, *, host: str) -> _contact_causes.ContactFailure | None:
     """Log in again without sending anything, so that Ansible keeps the error of ssh."""
     try:
         result = action._low_level_execute_command("true", sudoable=False)

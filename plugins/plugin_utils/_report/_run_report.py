@@ -15,7 +15,7 @@ from typing import Any
 
 from ...module_utils._problem import show, show_hosts, strip_unprintable, to_one_line
 from .._action import _contact
-from .._action._contact_causes import ContactProblem
+from .._action._contact_causes import ContactFailure
 
 # Plays of one file in this directory belong together.
 STAGES = "stages"
@@ -156,7 +156,7 @@ def summarize(
     finished: bool = False,
     then: str = "",
     further_steps: Sequence[str] = (),
-    contact_problems: Mapping[str, ContactProblem] | None = None,
+    contact_problems: Mapping[str, ContactFailure] | None = None,
 ) -> list[str]:
     """Format the report at the end of a run that has failed.
 
@@ -208,7 +208,7 @@ def describe_window_end(*, seconds: float) -> str:
     )
 
 
-def _is_explained(failure: Failure, problems: Mapping[str, ContactProblem]) -> bool:
+def _is_explained(failure: Failure, problems: Mapping[str, ContactFailure]) -> bool:
     return failure.host in problems and failure.message.rstrip().endswith(str(problems[failure.host]))
 
 

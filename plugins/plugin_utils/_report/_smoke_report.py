@@ -12,8 +12,8 @@ import textwrap
 from collections.abc import Mapping
 from typing import Any
 
-from ...module_utils._problem import show_hosts, strip_unprintable, to_one_line
-from ...module_utils._smoke._model import CHECKS, FAILED, CheckOutcome, SmokeFinding, format_count
+from ...module_utils._problem import ERROR, Finding, show_hosts, strip_unprintable, to_one_line
+from ...module_utils._smoke._model import CHECKS, FAILED, CheckOutcome, format_count
 
 SHOWN_FINDINGS = 5
 MAX_TEXT_LENGTH = 1000
@@ -25,7 +25,7 @@ def parse(result: Mapping[str, Any]) -> CheckOutcome:
     if result.get("failed") or "outcome" not in result:
         message = _sanitize(result.get("msg") or "the module returned nothing")
         advice = "Remove this cause, and run the test again. The playbook status may say more."
-        return CheckOutcome([], "not completed", [SmokeFinding((), message, advice)])
+        return CheckOutcome([], "not completed", [Finding(ERROR, message, advice)])
     outcome = result["outcome"]
     return CheckOutcome(
         nodes=[_sanitize(name) for name in outcome["nodes"]],
@@ -36,9 +36,9 @@ def parse(result: Mapping[str, Any]) -> CheckOutcome:
     )
 
 
-def _parse_finding(finding: Mapping[str, Any]) -> SmokeFinding:
+def _parse_finding(finding: Mapping[str, Any]) -> Finding:
     nodes = tuple(_sanitize(name) for name in finding["nodes"])
-    return SmokeFinding(nodes, _sanitize(finding["what"]), _sanitize(finding["cause"]))
+    return Finding(ERROR, _sanitize(finding["what"]), _sanitize(finding["cause"]), nodes)
 
 
 def _sanitize(value: Any) -> str:
@@ -59,11 +59,11 @@ def format_report(outcomes: Mapping[str, CheckOutcome]) -> list[str]:
         lines.append(format_check(check, outcome))
         for finding in outcome.findings[:SHOWN_FINDINGS]:
             lines += _wrap(_format_headline(finding), first="  - ")
-            lines += _wrap(f"Likely cause: {finding.cause}", first="    ")
+            lines += _wrap(f"Likely cause: {finding.remedy}", first="    ")
         if hidden := outcome.findings[SHOWN_FINDINGS:]:
             nodes: set[str] = set()
             for finding in hidden:
-                nodes.update(finding.nodes)
+                nodes.update(finding.hosts)
             shown_nodes = show_hosts(nodes)
             place = f", on {shown_nodes}" if shown_nodes else ""
             lines.append(f"  - and {len(hidden)} more{place}")
@@ -84,8 +84,8 @@ def format_verdict(outcomes: Mapping[str, CheckOutcome], *, cluster: str, previe
     return f"{cluster} has passed the smoke test."
 
 
-def _format_headline(finding: SmokeFinding) -> str:
-    return f"{show_hosts(finding.nodes)}: {finding.what}" if finding.nodes else finding.what
+def _format_headline(finding: Finding) -> str:
+    return f"{show_hosts(finding.hosts)}: {finding.what}" if finding.hosts else finding.what
 
 
 def _wrap(text: str, *, first: str) -> list[str]:

@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from ...module_utils._problem import show_hosts, to_one_line
 from .._action import _contact
-from .._action._contact_causes import ContactProblem
+from .._action._contact_causes import ContactFailure
 from .._common._run_files._journal import CLUSTER, CONTROL_NODE, TASK, Change
 from . import _restarts, _run_report
 
@@ -90,7 +90,7 @@ class Run:
     left_out: Collection[str] = ()
     lost: Collection[str] = ()
     has_stopped: bool = False
-    contact_problems: Mapping[str, ContactProblem] = dataclasses.field(default_factory=dict)
+    contact_problems: Mapping[str, ContactFailure] = dataclasses.field(default_factory=dict)
     outside: Collection[str] = ()
     in_maintenance: Sequence[str] = ()
     has_hooks: bool = False

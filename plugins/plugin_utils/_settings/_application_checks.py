@@ -14,9 +14,8 @@ from pathlib import PurePosixPath
 from ...module_utils._problem import Problem, show
 from . import _addon_table
 from ._hosts import _pool_checks
-from ._model import Inventory
+from ._model import Inventory, ProblemTexts
 from ._network._network import PODS_IPV6, SERVICES_IPV6
-from ._network._network_plugin import Findings
 from ._values._variable_rules import HOST_PATHS
 
 ADDRESSES = "addons_load_balancer_addresses"
@@ -66,10 +65,10 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     if not inventory.masters:
         return
     master = inventory.masters[0]
-    findings = list(_check_hosts_agree(inventory, master))
-    if not findings:
-        findings = [*_check_load_balancer(inventory, master), *_check_host_ports(inventory, master)]
-    for what, remedy in findings:
+    problems = list(_check_hosts_agree(inventory, master))
+    if not problems:
+        problems = [*_check_load_balancer(inventory, master), *_check_host_ports(inventory, master)]
+    for what, remedy in problems:
         yield Problem(place="all hosts", what=what, remedy=remedy)
     for addon in _addon_table.BUILT_IN.values():
         if addon.directories and inventory.get_variable(master, addon.switch, False):
@@ -97,7 +96,7 @@ def find_warnings(inventory: Inventory) -> Iterator[str]:
                 )
 
 
-def _check_hosts_agree(inventory: Inventory, master: str) -> Findings:
+def _check_hosts_agree(inventory: Inventory, master: str) -> ProblemTexts:
     """Check that all hosts agree on the add-ons.
 
     Any master may apply the add-ons, and would delete those that it lacks. The value of a worker would have no effect.
@@ -167,7 +166,7 @@ def _list_taken_addresses(inventory: Inventory) -> Iterator[tuple[str, str]]:
         yield f"the network of the pool {name}", text
 
 
-def _check_load_balancer(inventory: Inventory, master: str) -> Findings:
+def _check_load_balancer(inventory: Inventory, master: str) -> ProblemTexts:
     items = inventory.get_variable(master, ADDRESSES, [])
     if not items:
         return
@@ -188,7 +187,7 @@ def _check_load_balancer(inventory: Inventory, master: str) -> Findings:
     yield from _check_address_ranges(inventory, items)
 
 
-def _check_address_ranges(inventory: Inventory, items: list[object]) -> Findings:
+def _check_address_ranges(inventory: Inventory, items: list[object]) -> ProblemTexts:
     taken = [(f"{description} ({text})", parse_range(text)) for description, text in _list_taken_addresses(inventory)]
     remedy = "Choose addresses in the subnet of the nodes that nothing else uses, such as 192.0.2.240-192.0.2.249"
     for text in items:
@@ -211,7 +210,7 @@ def _check_address_ranges(inventory: Inventory, items: list[object]) -> Findings
         taken.append((f"its item {show(text)}", address_range))
 
 
-def _check_host_ports(inventory: Inventory, master: str) -> Findings:
+def _check_host_ports(inventory: Inventory, master: str) -> ProblemTexts:
     """Check that Traefik does not take a port of the API on the nodes that it runs on."""
     if not inventory.get_variable(master, "addons_ingress", False):
         return

@@ -18,6 +18,9 @@ from ._hosts import _expulsion, _replacement
 from ._sizes import _initial_defaults
 from ._versions import _trial, _versions
 
+ProblemTexts = Iterable[tuple[str, str]]
+"""What is wrong, and what to do. The caller makes a Problem of each pair, because it knows the hosts."""
+
 GROUPS = ("masters", "workers", "etcd", "etcd_spares")
 # Groups that the playbook remove creates: hosts to remove completely, and hosts to remove only from etcd.
 LEAVING = "leaving"

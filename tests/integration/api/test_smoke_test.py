@@ -113,7 +113,7 @@ def test_all_checks(cluster: harness.Cluster) -> None:
     # There is no kubelet that could answer.
     finding = outcomes.pop("logs").findings[0]
     assert "logs and exec" in finding.what
-    assert "10250" in finding.cause
+    assert "10250" in finding.remedy
     assert {check: outcome.findings for check, outcome in outcomes.items() if outcome.state != "passed"} == {}
     assert outcomes["scheduler"].summary.endswith("and taints")
     assert remains(cluster) == []

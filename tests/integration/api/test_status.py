@@ -39,6 +39,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     _report,
     _text,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _volume_times
 from tests import certificates
 from tests.integration.smoke.test_coredns import unpack
@@ -145,13 +146,13 @@ class Status:
     def __call__(self, *questions, later=0):
         """Each finding as its state and its text. The output of its command is in `outputs`."""
         found = _findings.run_checks(self.facts(*questions, later=later))
-        self.commands = [one.command for one in found]
+        self.commands = [one.remedy for one in found]
         self.outputs = [
             self.cluster.kubectl(*shlex.split(command)[1:])
             for command in self.commands
             if command.startswith("kubectl ")
         ]
-        return [f"{one.state}: {one.what}" for one in found]
+        return [f"{get_state(one)}: {one.what}" for one in found]
 
     def until(self, check, *questions, later=0):
         """API servers and controllers take a moment to notice an object."""
@@ -538,9 +539,9 @@ def test_controller_without_its_rights(cluster, status):
     cluster.patch(path, {"subjects": []})
     harness.wait_for(lambda: _findings.run_checks(status.facts("pod_creation")), description="the refusal")
     [found] = _findings.run_checks(status.facts("pod_creation"))
-    assert (found.state, "cannot create resource" in found.what) == ("broken", True)
+    assert (get_state(found), "cannot create resource" in found.what) == ("broken", True)
     with pytest.raises(AssertionError, match="cannot create resource"):
-        cluster.kubectl(*shlex.split(found.command)[1:])
+        cluster.kubectl(*shlex.split(found.remedy)[1:])
 
 
 def test_quota_is_a_warning_for_the_workloads_that_it_stops(cluster, status):
@@ -705,7 +706,7 @@ def test_coredns_with_a_former_name_server(cluster, status, monkeypatch, tmp_pat
         slices = [{"ports": [{"protocol": "UDP", "port": DNS_PORT}], "endpoints": [endpoint]}]
         monkeypatch.setattr(_cluster_dns, "list_slices", lambda _context: slices)
         status.name_servers = [NAME_SERVERS[name] for name in host]
-        return [finding.state for finding in _findings.run_checks(status.facts("external_dns"))]
+        return [get_state(finding) for finding in _findings.run_checks(status.facts("external_dns"))]
 
     for name in NAME_SERVERS:
         assert find(pod=name, host=[name]) == [], f"the pod is as well off as the host: {name}"
@@ -825,7 +826,7 @@ def test_claim_without_a_volume_is_blamed_and_not_the_scheduler(cluster, status)
         return dict(one.removeprefix(prefix).split(": ", 1) for one in found)
 
     def is_settled(found):
-        return sum(one.check == "volumes" for one in found) == 3 and len(found) == 3
+        return sum(one.name == "volumes" for one in found) == 3 and len(found) == 3
 
     causes = list_causes(status.until(is_settled, "volumes", "scheduling", later=HOUR))
     assert sorted(causes) == ["ignored", "plain", "refused"]

@@ -21,12 +21,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness
     _key_findings,
     _validation,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Category
 from tests.simulation.machine.seams import always
 
 
 def _accept_older_keys(monkeypatch):
-    accepted = {purpose: kinds | {Kind.OLDER_KEYS} for purpose, kinds in _validation.ACCEPTED_BY_PURPOSE.items()}
+    accepted = {purpose: kinds | {Category.OLDER_KEYS} for purpose, kinds in _validation.ACCEPTED_BY_PURPOSE.items()}
     monkeypatch.setattr(_validation, "ACCEPTED_BY_PURPOSE", accepted)
 
 

@@ -8,14 +8,15 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ....module_utils._addons import _model
+from ....module_utils._problem import ERROR, WARNING, Finding
 from ..._settings._addon_table import BUILT_IN, Addon
 from ..._settings._network import _ports
-from ._model import ERROR, WARNING, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 _INGRESS = BUILT_IN["ingress"]
 
 
-def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check(facts: PreflightFacts) -> Iterator[Finding]:
     """Report the ports of enabled add-ons that are in use."""
     if not facts.applies_inventory:
         return
@@ -28,10 +29,10 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
             message = (
                 f"{_describe_port(port)} {addon.product} needs this port. Stop that program, or give it another port."
             )
-            yield PreflightFinding(message, WARNING, (name,))
+            yield Finding(WARNING, message, hosts=(name,))
 
 
-def _check_ingress(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def _check_ingress(facts: PreflightFacts) -> Iterator[Finding]:
     """Refuse to take a used port with a hostPort.
 
     A hostPort is a rule of the firewall. So nothing would fail, but the program would lose its clients.
@@ -42,12 +43,12 @@ def _check_ingress(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     if not ingress_nodes:
         ingress_nodes = facts.topology["masters"]
     for name, port in _find_used_ports(facts, _INGRESS, nodes=ingress_nodes):
-        yield PreflightFinding(
+        yield Finding(
+            ERROR,
             f"{_describe_port(port)} Traefik would take its connections. "
             "Stop that program, or give Traefik an address with "
             "addons_load_balancer_addresses. To take the port all the same, set addons_ingress_host_ports: true.",
-            ERROR,
-            (name,),
+            hosts=(name,),
         )
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import Finding, Severity, show_hosts
 from . import (
     _addon_ports,
     _adopted,
@@ -25,7 +25,7 @@ from . import (
     _trial_findings,
     _upgrade,
 )
-from ._model import Check, PreflightFacts, PreflightFinding, Severity, combine_host_checks
+from ._model import Check, PreflightFacts, combine_host_checks
 
 MAX_LINES = 30
 
@@ -56,25 +56,25 @@ CHECKS: tuple[Check, ...] = (
 )
 
 
-def run_checks(facts: PreflightFacts) -> list[PreflightFinding]:
+def run_checks(facts: PreflightFacts) -> list[Finding]:
     """Run all checks."""
     return _collect_findings(CHECKS, facts)
 
 
-def run_host_checks(facts: PreflightFacts) -> list[PreflightFinding]:
+def run_host_checks(facts: PreflightFacts) -> list[Finding]:
     """Run all checks but the one that compares the inventory with the settings that the cluster was built with."""
     checks = [check for check in CHECKS if check is not _immutable.check_settings]
     return _collect_findings(checks, facts)
 
 
-def _collect_findings(checks: Iterable[Check], facts: PreflightFacts) -> list[PreflightFinding]:
-    collected: list[PreflightFinding] = []
+def _collect_findings(checks: Iterable[Check], facts: PreflightFacts) -> list[Finding]:
+    collected: list[Finding] = []
     for check in checks:
         collected.extend(check(facts))
     return collected
 
 
-def format_findings(all_findings: Iterable[PreflightFinding], severity: Severity) -> list[str]:
+def format_findings(all_findings: Iterable[Finding], severity: Severity) -> list[str]:
     """Format the findings of one severity.
 
     Hosts with the same finding share a line. The number of these lines is limited, so that they fit on a screen.
@@ -85,9 +85,9 @@ def format_findings(all_findings: Iterable[PreflightFinding], severity: Severity
         if finding.severity is not severity:
             continue
         if finding.hosts:
-            hosts_by_text.setdefault(finding.text, []).extend(finding.hosts)
+            hosts_by_text.setdefault(finding.what, []).extend(finding.hosts)
         else:
-            cluster_lines.append(finding.text)
+            cluster_lines.append(finding.what)
     shown = list(hosts_by_text.items())[:MAX_LINES]
     host_lines = [f"{show_hosts(hosts)}: {text}" for text, hosts in shown]
     if len(hosts_by_text) > MAX_LINES:

@@ -11,8 +11,9 @@ from collections.abc import Collection, Iterator, Sequence
 from ....module_utils import _component_table, _firewall, _selinux
 from ....module_utils._artifacts import _plan as _artifacts_plan
 from ....module_utils._host_observation import Kernel, Observation
+from ....module_utils._problem import ERROR, Finding
 from ..._common._facts._cluster_topology import Host, Requirements
-from ._model import ERROR, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 MIN_PYTHON = (3, 9)
 
@@ -36,13 +37,13 @@ ADVICE = {
 """Advice for each problem that etcd reports at C(/health)."""
 
 
-def check(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+def check(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[Finding]:
     return check_requirements(observation, kinds=host["kinds"], requirements=host["requirements"])
 
 
 def check_requirements(
     observation: Observation, *, kinds: Collection[str], requirements: Requirements
-) -> Iterator[PreflightFinding]:
+) -> Iterator[Finding]:
     """Return the reasons why a host cannot be part of a cluster with these kinds."""
     messages = list(_check_platform(observation, clock_skew=requirements["clock_skew"]))
     if not observation["components"]:
@@ -53,7 +54,7 @@ def check_requirements(
         messages += _check_kernel(
             observation["kernel"], features=requirements["features"], cgroup_v1=requirements["cgroup_v1"]
         )
-    return (PreflightFinding(text, ERROR) for text in messages)
+    return (Finding(ERROR, text) for text in messages)
 
 
 def _check_platform(observation: Observation, *, clock_skew: float) -> Iterator[str]:

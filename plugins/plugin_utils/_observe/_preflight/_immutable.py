@@ -12,33 +12,33 @@ from typing import Any
 
 from ....module_utils._components import _data_directories
 from ....module_utils._host_observation import Observation
-from ....module_utils._problem import show_name, strip_unprintable, to_one_line
+from ....module_utils._problem import ERROR, Finding, show_name, strip_unprintable, to_one_line
 from ..._common._facts._cluster_topology import Host
 from ..._settings._hosts import _identity
 from ..._settings._network import _network
 from ..._settings._network._network import SETTINGS_FILE
-from ._model import ERROR, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 
-def check_identity(facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+def check_identity(facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[Finding]:
     """Check that a host keeps its name and its etcd directories. A restore may change the directories."""
     name = _identity.read_identity(observation).name
     etcd = observation["etcd"]
     if name and name != host["name"]:
-        yield PreflightFinding(
+        yield Finding(
+            ERROR,
             f"It was built as {show_name(name)}, and a name cannot change. Give it that name in the inventory again, or correct its ansible_host. "
             "To rename it, remove it under its former name with the playbook remove first. If it belongs to another cluster, run reset with that inventory.",
-            ERROR,
         )
     if not facts.restores and etcd and (former := etcd.get("elsewhere")):
-        yield PreflightFinding(
+        yield Finding(
+            ERROR,
             f"Its etcd member has its data in {to_one_line(' and '.join(former))}, but the inventory now names another directory. Restore the former values of "
             "etcd_data_directory and etcd_log_directory. To move the data, see docs/etcd.md#move-the-etcd-data-to-another-disk.",
-            ERROR,
         )
 
 
-def check_data_directories(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check_data_directories(facts: PreflightFacts) -> Iterator[Finding]:
     """Refuse another directory for kubelet or the container runtime. They would lose track of the running pods."""
     for name in facts.nodes_to_configure:
         wanted = facts.topology["hosts"][name]["expects"]["data_directories"]
@@ -53,17 +53,17 @@ def check_data_directories(facts: PreflightFacts) -> Iterator[PreflightFinding]:
                     f"{change}, so kubelet would lose track of the volumes of its pods. Restore the former value in "
                     "workers_kubelet_flags. To move the directory, take the node out with the playbook remove, and run site."
                 )
-                yield PreflightFinding(text, ERROR, (name,))
+                yield Finding(ERROR, text, hosts=(name,))
             elif name not in facts.rebuilds_runtime:
                 text = (
                     f"{change}, so the container runtime would lose track of its containers. Restore the former value in "
                     "container_runtime_config. To move the data, add container_runtime_rebuild, "
                     "see docs/runtime.md#move-containerds-data-to-another-disk."
                 )
-                yield PreflightFinding(text, ERROR, (name,))
+                yield Finding(ERROR, text, hosts=(name,))
 
 
-def check_settings(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check_settings(facts: PreflightFacts) -> Iterator[Finding]:
     """Compare the inventory with the settings that the cluster was built with.
 
     A new host has none. If the limit has only such hosts, the reports of the masters have them.
@@ -73,7 +73,7 @@ def check_settings(facts: PreflightFacts) -> Iterator[PreflightFinding]:
         files_by_host[name] = observation["contents"]
     for name, contents in files_by_host.items():
         for text in _compare_settings(facts, contents):
-            yield PreflightFinding(strip_unprintable(text), ERROR, (name,))
+            yield Finding(ERROR, strip_unprintable(text), hosts=(name,))
 
 
 def _compare_settings(facts: PreflightFacts, contents: Mapping[str, str | None]) -> Iterator[str]:

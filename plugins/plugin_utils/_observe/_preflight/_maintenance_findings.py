@@ -7,12 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils._problem import ERROR, Finding
 from ..._settings._hosts import _maintenance
 from . import _upgrade
-from ._model import ERROR, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 
-def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check(facts: PreflightFacts) -> Iterator[Finding]:
     """The guard of the restarts would refuse too, but only after the run has recorded the new versions."""
     topology = facts.topology
     out = {
@@ -25,4 +26,4 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     running = map(_upgrade.read_running_versions, facts.version_change.observations.values())
     if any(_upgrade.has_other_version(host_versions, wanted) for host_versions in running):
         conflict = "the run would change the version of Kubernetes or etcd"
-        yield PreflightFinding(_maintenance.describe_conflict(out, conflict), ERROR)
+        yield Finding(ERROR, _maintenance.describe_conflict(out, conflict))

@@ -6,36 +6,12 @@
 from __future__ import annotations
 
 import dataclasses
-import enum
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ....module_utils._host_observation import Observation
-from ....module_utils._problem import strip_unprintable
+from ....module_utils._problem import Finding, strip_unprintable
 from ..._common._facts._cluster_topology import Host, Topology
-
-
-class Severity(enum.Enum):
-    ERROR = enum.auto()  # stops the run
-    WARNING = enum.auto()
-    NOTE = enum.auto()
-
-
-ERROR = Severity.ERROR
-WARNING = Severity.WARNING
-NOTE = Severity.NOTE
-
-
-@dataclasses.dataclass(frozen=True)
-class PreflightFinding:
-    """A line for the user, with the remedy.
-
-    It is printed after the names of its hosts. A finding about the whole cluster has none.
-    """
-
-    text: str
-    severity: Severity
-    hosts: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -95,21 +71,21 @@ class PreflightFacts:
         return tuple(sorted(hosts))
 
 
-Check = Callable[[PreflightFacts], Iterable[PreflightFinding]]
+Check = Callable[[PreflightFacts], Iterable[Finding]]
 
-HostCheck = Callable[[PreflightFacts, Host, Observation], Iterable[PreflightFinding]]
+HostCheck = Callable[[PreflightFacts, Host, Observation], Iterable[Finding]]
 """Checks one host. L(combine_host_checks) makes a check of the cluster from it."""
 
 
 def combine_host_checks(*checks: HostCheck) -> Check:
     """Yield a check that runs these for each observed host, and names the host in their findings."""
 
-    def check_hosts(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+    def check_hosts(facts: PreflightFacts) -> Iterator[Finding]:
         for name, observation in facts.observations.items():
             host = facts.topology["hosts"][name]
             for check in checks:
                 for finding in check(facts, host, observation):
                     # The texts quote what the host has returned.
-                    yield PreflightFinding(strip_unprintable(finding.text), finding.severity, (name,))
+                    yield Finding(finding.severity, strip_unprintable(finding.what), hosts=(name,))
 
     return check_hosts

@@ -11,11 +11,11 @@ from collections.abc import Iterator, Mapping
 from ....module_utils._component_table import OWN_NETWORK, OWN_PROXY, POD_ISOLATION
 from ....module_utils._host import _abilities
 from ....module_utils._host_observation import Network, Observation
-from ....module_utils._problem import show_hosts, show_name, to_one_line
+from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts, show_name, to_one_line
 from ..._common._facts import _cluster_topology
 from ..._common._facts._cluster_topology import Host, Topology
 from ..._settings._hosts._addresses import VIRTUAL_INTERFACE
-from ._model import ERROR, WARNING, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 
 def _get_network(observation: Observation) -> Network:
@@ -31,35 +31,35 @@ def find_common_abilities(topology: Topology, observations: Mapping[str, Observa
     return sorted(ability for ability, reasons in answers.items() if reasons == {""})
 
 
-def check_kernel(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+def check_kernel(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[Finding]:
     """Check that the kernel has the features that the network needs."""
     for ability, needed in host["expects"]["abilities"].items():
         if needed and (reason := _get_network(observation)["abilities"].get(ability)):
-            yield PreflightFinding(_abilities.format_problem(ability, to_one_line(reason)), ERROR)
+            yield Finding(ERROR, _abilities.format_problem(ability, to_one_line(reason)))
 
 
-def check_proxy(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+def check_proxy(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[Finding]:
     """Refuse to take kube-proxy away from a running node."""
     if OWN_PROXY in host["kinds"] and "kube-proxy" in observation["components"]:
-        yield PreflightFinding(
+        yield Finding(
+            ERROR,
             "It runs kube-proxy, and open connections to Services depend on its rules. Restore cluster_kube_proxy: true, or build another cluster "
             "and move your workloads there.",
-            ERROR,
         )
 
 
-def check_isolation(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check_isolation(facts: PreflightFacts) -> Iterator[Finding]:
     """Refuse to end the isolation, unless the inventory asks for that. An older checkout may lack the variable.
 
     The masters also count outside of the limit, or a new node could join without the rules.
     """
     isolated = facts.list_hosts_with(POD_ISOLATION)
     if isolated and facts.topology["isolation"]["mode"] == "auto":
-        yield PreflightFinding(
+        yield Finding(
+            ERROR,
             "Its pods are isolated, but the inventory does not say so. Set cluster_isolation: enforce. "
             "With none, they reach all that the host reaches.",
-            ERROR,
-            isolated,
+            hosts=isolated,
         )
 
 
@@ -67,7 +67,7 @@ def _find_interface(host: Host, observation: Observation) -> str:
     return observation["system"]["addresses"].get(host["address"], "").partition(":")[0]
 
 
-def check_ipv6(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+def check_ipv6(_facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[Finding]:
     """Check the IPv6 address and the routes of a dual-stack node."""
     probe = _get_network(observation).get("ipv6")
     if "node" not in host["kinds"] or not probe:
@@ -79,27 +79,27 @@ def check_ipv6(_facts: PreflightFacts, host: Host, observation: Observation) -> 
             address for address, interface in probe["addresses"].items() if not VIRTUAL_INTERFACE.fullmatch(interface)
         ]
         present = to_one_line(", ".join(usable)) or "no global IPv6 address"
-        yield PreflightFinding(
-            f"None of its interfaces has its node_address_ipv6 {wanted}. It has {present}. Correct the variable, or add the address.",
+        yield Finding(
             ERROR,
+            f"None of its interfaces has its node_address_ipv6 {wanted}. It has {present}. Correct the variable, or add the address.",
         )
     elif OWN_NETWORK not in host["kinds"] and _find_interface(host, observation) not in (
         "",
         probe["addresses"][wanted],
     ):
-        yield PreflightFinding(
-            f"The pod network needs {host['address']} and {wanted} on the same interface. Choose another node_address_ipv6.",
+        yield Finding(
             ERROR,
+            f"The pod network needs {host['address']} and {wanted} on the same interface. Choose another node_address_ipv6.",
         )
     for name in map(show_name, probe["advertised"]):
-        yield PreflightFinding(
+        yield Finding(
+            ERROR if is_new else WARNING,
             f"It would lose the IPv6 routes of {name}, because a kernel that forwards packets ignores router advertisements. Set "
             f"net.ipv6.conf.{name}.accept_ra = 2 in its network configuration, or give it a static route.",
-            ERROR if is_new else WARNING,
         )
 
 
-def check_virtual_address(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check_virtual_address(facts: PreflightFacts) -> Iterator[Finding]:
     """Check that the virtual address is free, and on the link of each master."""
     topology = facts.topology
     address = topology["api"]["virtual_address"]
@@ -126,10 +126,10 @@ def check_virtual_address(facts: PreflightFacts) -> Iterator[PreflightFinding]:
             text = f"cluster_api_virtual_address {address} is in use by the machine {to_one_line(probe['owner'])}. Choose a free address.{limit}"
         else:
             continue
-        yield PreflightFinding(text, ERROR, (name,))
+        yield Finding(ERROR, text, hosts=(name,))
 
 
-def check_room(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check_room(facts: PreflightFacts) -> Iterator[Finding]:
     """Refuse new nodes that would get no subnet. The inventory check cannot see that other nodes have larger ones."""
     topology = facts.topology
     nodes = [observation.get("node") for observation in facts.observations.values()]
@@ -141,9 +141,9 @@ def check_room(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     if any(
         not observation.get("node") and "kubelet" not in observation["components"] for observation in observed_nodes
     ):
-        yield PreflightFinding(
+        yield Finding(
+            ERROR,
             f"The pod network {topology['networks']['pods']} has room for {room} nodes, but there are "
             f"{len(topology['nodes'])}. Existing nodes keep the larger subnets from before node-cidr-mask-size changed. "
             "See docs/network.md#the-pod-network-is-used-up.",
-            ERROR,
         )

@@ -11,10 +11,10 @@ from typing import Any
 from ....module_utils._component_table import POLICY_ENGINE
 from ....module_utils._host import _abilities
 from ....module_utils._host_observation import Network, Observation
-from ....module_utils._problem import show_hosts, to_one_line
+from ....module_utils._problem import ERROR, NOTE, WARNING, Finding, show_hosts, to_one_line
 from ..._common._facts._cluster_topology import Topology
 from ..._settings._network._network import POLICY_KIND
-from ._model import ERROR, NOTE, WARNING, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 MAX_SHOWN_POLICIES = 20
 MANUAL = "See docs/network.md#enforce-networkpolicies."
@@ -102,7 +102,7 @@ def explain_refusal(topology: Topology, objects: Iterable[Mapping[str, Any]], *,
     return f"Nothing would enforce the NetworkPolicies {_show_policies(names)}. {CHOICE}" if names else ""
 
 
-def check_engine(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check_engine(facts: PreflightFacts) -> Iterator[Finding]:
     """Refuse to stop enforcing NetworkPolicies, unless the inventory asks for that.
 
     The masters also count outside of the limit, or a new node could join without the engine.
@@ -110,15 +110,15 @@ def check_engine(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     network = facts.topology["network"]
     enforcing = facts.list_hosts_with(POLICY_ENGINE)
     if enforcing and network["policy"] == "auto" and POLICY_KIND not in network["node_kinds"]:
-        yield PreflightFinding(
+        yield Finding(
+            ERROR,
             "It enforces NetworkPolicies, but neither the inventory nor scale.json says so. "
             "Set cluster_network_policy to enforce, or to none.",
-            ERROR,
-            enforcing,
+            hosts=enforcing,
         )
 
 
-def check_policies(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check_policies(facts: PreflightFacts) -> Iterator[Finding]:
     """Refuse NetworkPolicies without effect or warn of them, and note what this run does with them."""
     topology = facts.topology
     observations = facts.observations
@@ -128,12 +128,10 @@ def check_policies(facts: PreflightFacts) -> Iterator[PreflightFinding]:
         sentence = f"{problem[0].upper()}{problem[1:]}."
         is_site = facts.applies_inventory and not facts.upgrades
         if not _lacks_choice(topology):
-            yield PreflightFinding(f"{sentence} {MANUAL}", WARNING)
+            yield Finding(WARNING, f"{sentence} {MANUAL}")
         else:
             # If an API server is down, this run may be its repair.
-            yield PreflightFinding(
-                f"{sentence} {CHOICE}", ERROR if is_site and _have_all_answered(masters) else WARNING
-            )
+            yield Finding(ERROR if is_site and _have_all_answered(masters) else WARNING, f"{sentence} {CHOICE}")
     starting_nodes = [
         name
         for name, observation in observations.items()
@@ -144,7 +142,7 @@ def check_policies(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     else:
         notes = _explain_missing_enforcement(topology, observations)
     for text in notes:
-        yield PreflightFinding(text, NOTE)
+        yield Finding(NOTE, text)
 
 
 def _announce_enforcement(

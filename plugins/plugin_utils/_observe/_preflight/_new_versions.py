@@ -7,13 +7,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 
-from ._model import NOTE, PreflightFacts, PreflightFinding
+from ....module_utils._problem import NOTE, Finding
+from ._model import PreflightFacts
 
 FROM_INVENTORY = "the inventory"
 FROM_DEFAULTS = "the defaults of the collection"
 
 
-def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check(facts: PreflightFacts) -> Iterator[Finding]:
     """Note the versions that change, those that nothing uses, and the defaults that a limited upgrade leaves out."""
     topology = facts.topology
     recorded = topology.get("recorded_versions", {})
@@ -26,7 +27,7 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
             changes_by_source[source].append(f"{package} {recorded[package]} -> {versions[package]}")
     for source, changes in changes_by_source.items():
         if changes:
-            yield PreflightFinding(f"New versions from {source}: {', '.join(changes)}.", NOTE)
+            yield Finding(NOTE, f"New versions from {source}: {', '.join(changes)}.")
     if facts.applies_inventory:
         yield from _note_unused("cluster_versions", topology.get("named_versions", []), used=packages)
     if not facts.upgrades:
@@ -35,14 +36,13 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     held_back = [package for package in packages if topology["upgrade_versions"][package] != versions[package]]
     if held_back:
         listed = ", ".join(f"{package} {topology['upgrade_versions'][package]}" for package in held_back)
-        yield PreflightFinding(
-            f"The limit leaves out masters or etcd members, so the run does not take the newer defaults {listed}.",
-            NOTE,
+        yield Finding(
+            NOTE, f"The limit leaves out masters or etcd members, so the run does not take the newer defaults {listed}."
         )
 
 
-def _note_unused(variable: str, named: Iterable[str], *, used: Collection[str]) -> Iterator[PreflightFinding]:
+def _note_unused(variable: str, named: Iterable[str], *, used: Collection[str]) -> Iterator[Finding]:
     unused = [package for package in named if package not in used]
     if unused:
         listed = ", ".join(unused)
-        yield PreflightFinding(f"{variable} names {listed} without effect, because no host gets that.", NOTE)
+        yield Finding(NOTE, f"{variable} names {listed} without effect, because no host gets that.")

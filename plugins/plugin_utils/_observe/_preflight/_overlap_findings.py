@@ -12,14 +12,14 @@ import collections
 from collections.abc import Iterator
 
 from ....module_utils._host_observation import Observation, Overlap
-from ....module_utils._problem import show_name, to_one_line
+from ....module_utils._problem import ERROR, WARNING, Finding, show_name, to_one_line
 from ..._common._facts._cluster_topology import Host, Network
-from ._model import ERROR, WARNING, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 MANUAL = "docs/network.md#choose-the-address-ranges"
 
 
-def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check(facts: PreflightFacts) -> Iterator[Finding]:
     """Report each network of the cluster that has an address or a route of a node."""
     network = facts.topology["network"]
     # The empty masters of a new cluster report too.
@@ -38,11 +38,11 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
                 remedy = f"{variable} cannot change, so give that network other addresses, or build another cluster"
             # A CNI of the user may give pods the addresses of a real network.
             is_error = not is_fixed and not (is_for_pods and network["is_own"])
-            yield PreflightFinding(
+            yield Finding(
+                ERROR if is_error else WARNING,
                 f"{variable} {cidr} overlaps {_describe(overlaps)}. "
                 f"The host and its pods may not reach the machines there. {remedy}. See {MANUAL}.",
-                ERROR if is_error else WARNING,
-                (name,),
+                hosts=(name,),
             )
 
 

@@ -10,13 +10,14 @@ import ipaddress
 from collections.abc import Iterable, Iterator
 
 from ....module_utils._host_observation import Observation
+from ....module_utils._problem import ERROR, WARNING, Finding
 from ..._common._facts._cluster_topology import Host, Topology
-from ._model import ERROR, WARNING, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 MAX_SHOWN = 5
 
 
-def check(facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[PreflightFinding]:
+def check(facts: PreflightFacts, host: Host, observation: Observation) -> Iterator[Finding]:
     """Check the NO_PROXY of a master or member. The components of a worker only connect to its loopback address."""
     exceptions = observation["system"].get("proxy_exceptions")
     if exceptions is None or "*" in exceptions:
@@ -30,11 +31,11 @@ def check(facts: PreflightFacts, host: Host, observation: Observation) -> Iterat
     if not proxied:
         return
     shown = ", ".join(proxied[:MAX_SHOWN]) + (" and more" if len(proxied) > MAX_SHOWN else "")
-    yield PreflightFinding(
+    yield Finding(
+        ERROR if facts.applies_inventory else WARNING,
         f"systemd gives HTTPS_PROXY to all its units, and NO_PROXY lacks {shown}. So etcd, 'kubectl logs' and webhooks "
         "would depend on the proxy. Add the networks of the hosts, pods and Services to NO_PROXY in "
         "DefaultEnvironment, and reboot the host. See docs/downloads.md#use-a-proxy.",
-        ERROR if facts.applies_inventory else WARNING,
     )
 
 

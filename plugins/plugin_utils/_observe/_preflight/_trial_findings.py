@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ....module_utils._problem import show_hosts, to_one_line
+from ....module_utils._problem import ERROR, NOTE, Finding, show_hosts, to_one_line
 from ..._settings._versions import _trial, _versions
 from ..._settings._versions._versions import KUBERNETES, parse_minor
-from ._model import ERROR, NOTE, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 
-def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check(facts: PreflightFacts) -> Iterator[Finding]:
     """Report what the trial forbids, or else say what the run does with it."""
     trial = facts.topology.get("trial")
     if not trial:
@@ -23,9 +23,9 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
         return
     errors = trial["refusals"] or [*_check_limit(facts), *_check_emulation(facts)]
     for text in errors:
-        yield PreflightFinding(text, ERROR)
+        yield Finding(ERROR, text)
     if not errors and (note := _describe(facts)):
-        yield PreflightFinding(note, NOTE)
+        yield Finding(NOTE, note)
 
 
 def _check_limit(facts: PreflightFacts) -> Iterator[str]:

@@ -16,11 +16,11 @@ from ....module_utils import _component_table, _version
 from ....module_utils._host_observation import Component, Observation
 from ....module_utils._kubernetes import _cluster_state
 from ....module_utils._names import index_by_node_name
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import ERROR, NOTE, Finding, show_hosts
 from ....module_utils._version import Version
 from ..._common._facts._cluster_topology import API_COMPONENTS, Topology, get_trial_version
 from ..._settings._versions import _trial
-from ._model import ERROR, NOTE, PreflightFacts, PreflightFinding
+from ._model import PreflightFacts
 
 PACKAGES = _component_table.get_component_packages()
 """The package of each component whose version is compared."""
@@ -40,7 +40,7 @@ ETCD_COMPONENTS = tuple(_component_table.list_role_components("etcd"))
 BINARY_PATH = re.compile(r"/(?P<version>[^/]+)/[^/]+$")
 
 
-def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
+def check(facts: PreflightFacts) -> Iterator[Finding]:
     """Check the change from the running versions to the wanted ones. The texts name their hosts."""
     change = facts.version_change
     topology = facts.topology
@@ -72,9 +72,9 @@ def check(facts: PreflightFacts) -> Iterator[PreflightFinding]:
     if not change.minor or request in (_trial.BEGIN, _trial.ROLLBACK):
         refused_minor_changes = describe_minor_changes(apply_emulation(observed_versions, topology), **wanted)
     for text in format_errors(reasons, refused_minor_changes, **wanted):
-        yield PreflightFinding(text, ERROR)
+        yield Finding(ERROR, text)
     for text in find_warnings(running, cluster=cluster, hosts=set(observations), **wanted):
-        yield PreflightFinding(text, NOTE)
+        yield Finding(NOTE, text)
 
 
 def _translate_node_names(cluster: Mapping[str, Any], topology: Topology) -> dict[str, Any]:

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds what a new version of Kubernetes would refuse, and what would block a drain.
 
-An obstacle is an error only if the upgrade itself would fail on it. What breaks for others, or may pass, is a warning.
+A finding is an error only if the upgrade itself would fail on it. What breaks for others, or may pass, is a warning.
+Its name is what upgrade_accept takes. One without a name cannot be accepted.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import itertools
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ....module_utils._problem import show, show_hosts, to_one_line
+from ....module_utils._problem import ERROR, WARNING, Finding, show, show_hosts, to_one_line
 from ....module_utils._version import Version
 from ..._common._formats import _kube_version
 from ..._settings._programs._schema_checks import DroppedSetting
@@ -23,16 +24,6 @@ MAX_SHOWN = 30
 """For each check and severity, unless the user asks for all."""
 
 Result = Mapping[str, Any]
-
-
-@dataclasses.dataclass(frozen=True)
-class Obstacle:
-    """A finding of the preview. C(name) is what upgrade_accept takes; empty if it cannot be accepted."""
-
-    name: str
-    what: str
-    remedy: str
-    is_error: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -58,32 +49,37 @@ class UpgradeFacts:
     strict_nodes: Collection[str] = ()
 
 
-def find_obstacles(facts: UpgradeFacts) -> list[Obstacle]:
+def run_checks(facts: UpgradeFacts) -> list[Finding]:
     """Run all checks. The errors come first."""
     checks = (_check_settings, _check_apis, _check_charts, _check_clients, _check_drains, _list_unread)
-    obstacles = dict.fromkeys(itertools.chain.from_iterable(check(facts) for check in checks))
-    return sorted(obstacles, key=lambda obstacle: not obstacle.is_error)
+    findings = dict.fromkeys(itertools.chain.from_iterable(check(facts) for check in checks))
+    return sorted(findings, key=lambda finding: finding.severity is not ERROR)
 
 
-def _check_settings(facts: UpgradeFacts) -> Iterator[Obstacle]:
+def _check_settings(facts: UpgradeFacts) -> Iterator[Finding]:
     for setting in facts.settings:
         where = f"pool {setting['pool']}" if setting["pool"] else show_hosts(setting["hosts"])
         remedy = "Remove it from the inventory. The release notes of Kubernetes say what replaces it"
-        yield Obstacle(f"setting:{setting['name']}", f"{where}: {setting['what']}", remedy, setting["is_error"])
+        yield Finding(
+            ERROR if setting["is_error"] else WARNING,
+            f"{where}: {setting['what']}",
+            remedy,
+            name=f"setting:{setting['name']}",
+        )
 
 
-def _check_apis(facts: UpgradeFacts) -> Iterator[Obstacle]:
+def _check_apis(facts: UpgradeFacts) -> Iterator[Finding]:
     table = _apis.load(str(facts.target))
     if not table:
         for api_version in sorted({api["api_version"] for api in facts.risks["unstable_apis"]}):
             what = f"The cluster serves {api_version}, and the collection does not know whether {facts.target} does"
-            yield Obstacle(f"api:{api_version}", what, "Look it up in the release notes of Kubernetes")
+            yield Finding(WARNING, what, "Look it up in the release notes of Kubernetes", name=f"api:{api_version}")
         return
     removed = {(api["api_version"], api["kind"]) for api in facts.risks["removed_apis"]}
     for api_version in sorted({version for version, _kind in removed if version not in table.kinds}):
         what = f"The cluster serves {api_version}, which is removed. The API server may not start if a flag names it"
         remedy = "Delete the objects that no other version serves, and take it out of runtime-config in masters_api_server_flags"
-        yield Obstacle(f"api:{api_version}", what, remedy)
+        yield Finding(WARNING, what, remedy, name=f"api:{api_version}")
     for entry in facts.addons.get("types", ()):
         api_version, kind = entry["api_version"], entry["kind"]
         if (api_version, kind) not in removed:
@@ -91,15 +87,15 @@ def _check_apis(facts: UpgradeFacts) -> Iterator[Obstacle]:
         successor = table.find_successor(api_version, kind)
         remedy = f"Convert it to {successor}" if successor else "Remove it, because no other version has this kind"
         for place in entry["places"]:
-            yield Obstacle(
-                f"api:{api_version}", f"{kind} of {api_version} is removed, and is in {place}", remedy, is_error=True
+            yield Finding(
+                ERROR, f"{kind} of {api_version} is removed, and is in {place}", remedy, name=f"api:{api_version}"
             )
     yield from _check_release_apis(facts, table, removed=removed)
 
 
 def _check_release_apis(
     facts: UpgradeFacts, table: _apis.ApiTable, *, removed: Collection[tuple[str, str]]
-) -> Iterator[Obstacle]:
+) -> Iterator[Finding]:
     """Helm cannot upgrade a release whose stored manifest has a kind that is not served."""
     for release in facts.risks["releases"]:
         name = release["name"]
@@ -109,12 +105,22 @@ def _check_release_apis(
             )
             if (api_version, kind) in removed:
                 remedy = "First upgrade the release to a chart without it, on the running version of Kubernetes"
-                yield Obstacle(f"release:{name}", what, remedy, is_error=name in facts.addons.get("kube_versions", ()))
+                yield Finding(
+                    ERROR if name in facts.addons.get("kube_versions", ()) else WARNING,
+                    what,
+                    remedy,
+                    name=f"release:{name}",
+                )
             elif table.is_built_in(api_version) and not table.has(api_version, kind):
-                yield Obstacle(f"release:{name}", what, "Correct its stored manifest with the Helm plugin mapkubeapis")
+                yield Finding(
+                    WARNING,
+                    what,
+                    "Correct its stored manifest with the Helm plugin mapkubeapis",
+                    name=f"release:{name}",
+                )
 
 
-def _check_charts(facts: UpgradeFacts) -> Iterator[Obstacle]:
+def _check_charts(facts: UpgradeFacts) -> Iterator[Finding]:
     deployed = {release["name"]: release["kube_version"] for release in facts.risks["releases"]}
     changing = facts.addons.get("kube_versions", {})
     for name, constraint in {**deployed, **changing}.items():
@@ -123,19 +129,19 @@ def _check_charts(facts: UpgradeFacts) -> Iterator[Obstacle]:
         effect = "Helm would refuse it in this run" if name in changing else "Helm would refuse later changes with it"
         what = f"The chart of the release {name} has the kubeVersion {show(constraint)}. {effect}"
         remedy = f"Use a version of the chart that supports Kubernetes {facts.target}"
-        yield Obstacle(f"release:{name}", what, remedy, is_error=name in changing)
+        yield Finding(ERROR if name in changing else WARNING, what, remedy, name=f"release:{name}")
 
 
-def _check_clients(facts: UpgradeFacts) -> Iterator[Obstacle]:
+def _check_clients(facts: UpgradeFacts) -> Iterator[Finding]:
     calls = [call for log in facts.audit_logs.values() for call in log["clients"]]
     calls.sort(key=lambda call: str(call["last"]))
     last_calls = {(call["user"], call["agent"], call["api"]): call["last"] for call in calls}
     for (user, agent, api), last in sorted(last_calls.items()):
         what = f"The removed API {api} was last called at {last} by {show(user)} with {show(agent)}"
-        yield Obstacle(f"client:{user}", what, "Update this client, or its manifests")
+        yield Finding(WARNING, what, "Update this client, or its manifests", name=f"client:{user}")
 
 
-def _check_drains(facts: UpgradeFacts) -> Iterator[Obstacle]:
+def _check_drains(facts: UpgradeFacts) -> Iterator[Finding]:
     for entry in facts.risks["refused_pods"]:
         cause, _semicolon, setting = entry["cause"].partition("; ")
         what = f"Pod {entry['pod']} prevents the drain of {entry['node']}: {cause}"
@@ -143,48 +149,51 @@ def _check_drains(facts: UpgradeFacts) -> Iterator[Obstacle]:
         # The brackets have the settings of other playbooks.
         remedy = f"{action}. Or, {setting.partition(' (')[0]}"
         is_error = entry["node"] in facts.strict_nodes and not entry["may_finish"]
-        yield Obstacle(f"pod:{entry['pod']}", what, remedy, is_error)
+        yield Finding(ERROR if is_error else WARNING, what, remedy, name=f"pod:{entry['pod']}")
     # Never an error: operators of databases move their primary, and so free its budget, once the node is cordoned.
     for entry in facts.blocked_pods:
         if entry["node"] in facts.risks["drained_nodes"]:
             what = f"Pod {entry['pod']} on {entry['node']} cannot be evicted now: {entry['cause']}"
-            yield Obstacle(f"pod:{entry['pod']}", what, "Add or repair replicas, or change the PodDisruptionBudget")
+            yield Finding(
+                WARNING, what, "Add or repair replicas, or change the PodDisruptionBudget", name=f"pod:{entry['pod']}"
+            )
 
 
-def _list_unread(facts: UpgradeFacts) -> Iterator[Obstacle]:
+def _list_unread(facts: UpgradeFacts) -> Iterator[Finding]:
     lines = [*facts.risks["unread"], *facts.addons.get("unread", ())]
     lines += [f"{master}: {line}" for master, log in facts.audit_logs.items() for line in log["unread"]]
     for line in lines:
-        yield Obstacle("", f"Could not be checked: {line.removesuffix('.')}", "Remove the cause, or check it yourself")
+        yield Finding(
+            WARNING, f"Could not be checked: {line.removesuffix('.')}", "Remove the cause, or check it yourself"
+        )
 
 
 def build_report(
     facts: UpgradeFacts, *, accepted: Collection[str], shows_all: bool = False
-) -> tuple[list[str], list[Obstacle]]:
-    """Return the lines of the report, and the obstacles that are not accepted."""
-    found = find_obstacles(facts)
-    obstacles = [obstacle for obstacle in found if to_one_line(obstacle.name) not in accepted]
-    errors = sum(obstacle.is_error for obstacle in obstacles)
-    counts = {"errors": errors, "warnings": len(obstacles) - errors, "accepted": len(found) - len(obstacles)}
+) -> tuple[list[str], list[Finding]]:
+    """Return the lines of the report, and the findings that are not accepted."""
+    found = run_checks(facts)
+    findings = [finding for finding in found if to_one_line(finding.name) not in accepted]
+    errors = sum(finding.severity is ERROR for finding in findings)
+    counts = {"errors": errors, "warnings": len(findings) - errors, "accepted": len(found) - len(findings)}
     summary = ", ".join(f"{word}: {count}" for word, count in counts.items() if count) or "no findings"
     lines = [f"Checked the upgrade for Kubernetes {facts.target} ({summary})."]
-    for _key, group in itertools.groupby(obstacles, lambda one: (one.is_error, one.name.partition(":")[0])):
+    for _key, group in itertools.groupby(findings, lambda one: (one.severity, one.name.partition(":")[0])):
         similar = list(group)
         shown = similar if shows_all else similar[:MAX_SHOWN]
-        for obstacle in shown:
-            lines += _format_obstacle(obstacle)
+        for finding in shown:
+            lines += _format_finding(finding)
         if len(shown) < len(similar):
             lines.append(f"  Add -v to see {len(similar) - len(shown)} more of these.")
     for master, log in facts.audit_logs.items():
         if log["since"]:
             lines.append(to_one_line(f"The audit log of {master} was read back to {log['since']}."))
-    if any(obstacle.name for obstacle in obstacles):
+    if any(finding.name for finding in findings):
         lines.append("To accept a finding, add the name in its brackets to upgrade_accept.")
-    return lines, obstacles
+    return lines, findings
 
 
-def _format_obstacle(obstacle: Obstacle) -> list[str]:
+def _format_finding(finding: Finding) -> list[str]:
     """Its texts may come from any user of the cluster."""
-    severity = "ERROR" if obstacle.is_error else "WARNING"
-    name = f" [{to_one_line(obstacle.name)}]" if obstacle.name else ""
-    return [f"  {severity}{name} {to_one_line(obstacle.what)}.", f"    -> {to_one_line(obstacle.remedy)}."]
+    name = f" [{to_one_line(finding.name)}]" if finding.name else ""
+    return [f"  {finding.severity.name}{name} {to_one_line(finding.what)}.", f"    -> {to_one_line(finding.remedy)}."]

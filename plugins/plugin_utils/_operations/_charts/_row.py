@@ -14,6 +14,7 @@ from typing import Any
 from ....module_utils import _names
 from ....module_utils._problem import Problem, show, show_name
 from ..._common._plain import to_plain
+from ..._settings._model import ProblemTexts
 from ..._settings._values import _value_reader, _value_types
 
 OCI_SCHEME = "oci://"
@@ -24,9 +25,6 @@ _HOST = rf"(?:{_NAME}|\[[0-9A-Fa-f:]+\])(?::[0-9]{{1,5}})?"
 _REFERENCE = re.compile(rf"{OCI_SCHEME}{_HOST}(?:/{_NAME})+")
 _REPOSITORY = re.compile(rf"https?://{_HOST}(?:/[A-Za-z0-9._~%+/-]*)?")
 _VERSION = re.compile(r"v?[0-9]+\.[0-9]+\.[0-9]+(?:-[0-9A-Za-z.-]+)?(?:\+[0-9A-Za-z.-]+)?")
-
-_Finding = tuple[str, str]
-"""What is wrong, beginning with the key, and the remedy."""
 
 
 class ChartError(Exception):
@@ -88,12 +86,12 @@ def check_chart(name: str, settings: Mapping[str, Any], *, directory: str) -> It
     except _value_reader.VariableError as error:
         yield from error.problems
         return
-    findings = [*_check_names(chart), *_check_source(chart, directory), *_check_files(chart, directory)]
-    for what, remedy in findings:
+    problems = [*_check_names(chart), *_check_source(chart, directory), *_check_files(chart, directory)]
+    for what, remedy in problems:
         yield Problem(what=f"addons_extra.{show_name(str(name))}.{what}", remedy=remedy)
 
 
-def _check_names(chart: Chart) -> Iterator[_Finding]:
+def _check_names(chart: Chart) -> ProblemTexts:
     if len(chart.release) > MAX_RELEASE_LENGTH or not all(map(_names.is_label, chart.release.split("."))):
         yield (
             f"release is {show(chart.release)}, which Helm does not accept",
@@ -106,7 +104,7 @@ def _check_names(chart: Chart) -> Iterator[_Finding]:
         )
 
 
-def _check_source(chart: Chart, directory: str) -> Iterator[_Finding]:
+def _check_source(chart: Chart, directory: str) -> ProblemTexts:
     if chart.version and not _VERSION.fullmatch(chart.version):
         yield f"version is {show(chart.version)}, which is not an exact version", "Name one version, such as 1.2.3"
     if chart.plain_http and not chart.is_oci:
@@ -117,7 +115,7 @@ def _check_source(chart: Chart, directory: str) -> Iterator[_Finding]:
         yield from _check_local_source(chart, directory)
 
 
-def _check_remote_source(chart: Chart) -> Iterator[_Finding]:
+def _check_remote_source(chart: Chart) -> ProblemTexts:
     if not chart.version:
         yield "version is missing, so two runs could install different charts", "Name one version, such as 1.2.3"
     if bool(chart.username) != bool(chart.password):
@@ -143,7 +141,7 @@ def _check_remote_source(chart: Chart) -> Iterator[_Finding]:
         yield "chart is not a valid chart name", "Name it as the repository does, without a prefix and a slash"
 
 
-def _check_local_source(chart: Chart, directory: str) -> Iterator[_Finding]:
+def _check_local_source(chart: Chart, directory: str) -> ProblemTexts:
     path = resolve_path(chart.chart, directory)
     if not chart.chart:
         yield "chart is missing", "Name a chart"
@@ -160,7 +158,7 @@ def _check_local_source(chart: Chart, directory: str) -> Iterator[_Finding]:
                 yield f"{key} has no effect on a local chart", "Remove it"
 
 
-def _check_files(chart: Chart, directory: str) -> Iterator[_Finding]:
+def _check_files(chart: Chart, directory: str) -> ProblemTexts:
     files = [("values_files", name) for name in chart.values_files]
     if chart.ca_file:
         files.append(("ca_file", chart.ca_file))

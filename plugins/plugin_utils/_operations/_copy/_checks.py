@@ -12,7 +12,7 @@ from pathlib import PurePosixPath
 
 from ....module_utils._problem import Problem, show
 from ..._settings._application_checks import ADDRESSES, parse_range
-from ..._settings._model import NONE, Inventory
+from ..._settings._model import NONE, Inventory, ProblemTexts
 from ..._settings._variables._value_checks import ENCRYPTION_FLAG
 from .._backup import _fitting, _snapshot
 from . import _source
@@ -25,9 +25,6 @@ _POD_PREFIX = re.compile(r"[a-z0-9-]+/[a-z0-9.-]*")
 _OBJECT_NAME = re.compile(r"[a-z0-9.-]+/([^\s*]+|[^\s*]*\*)")
 _ADMISSION = "ValidatingAdmissionPolicy"
 
-Findings = Iterator[tuple[str, str]]
-"""What is wrong, and what to do."""
-
 
 def find_problems(inventory: Inventory, *, directory: str) -> list[Problem]:
     """Check an inventory that has the variable restore_copy_of. C(directory) is its cluster directory."""
@@ -37,14 +34,14 @@ def find_problems(inventory: Inventory, *, directory: str) -> list[Problem]:
     except _snapshot.SnapshotError as error:
         remedy = "Run backup for the original, and name the directory of its snapshots from this cluster's directory"
         return [Problem(place=VARIABLE, what=str(error).rstrip("."), remedy=remedy)]
-    findings = [
+    problems = [
         *_check_addresses(inventory, source),
         *_check_storage(inventory, source, directory=directory),
         *_check_settings(inventory, source),
         *_check_wishes(inventory),
         *_check_flags(inventory),
     ]
-    return [Problem(place=VARIABLE, what=what, remedy=remedy) for what, remedy in findings]
+    return [Problem(place=VARIABLE, what=what, remedy=remedy) for what, remedy in problems]
 
 
 def find_overlap(ours: str, theirs: Iterable[str]) -> str:
@@ -67,7 +64,7 @@ def _iter_addresses(inventory: Inventory) -> Iterator[tuple[str, str]]:
         yield ADDRESSES, str(addresses)
 
 
-def _check_addresses(inventory: Inventory, source: _source.Source) -> Findings:
+def _check_addresses(inventory: Inventory, source: _source.Source) -> ProblemTexts:
     for owner, address in _iter_addresses(inventory):
         if taken := find_overlap(address, source.footprint.addresses):
             yield (
@@ -76,7 +73,7 @@ def _check_addresses(inventory: Inventory, source: _source.Source) -> Findings:
             )
 
 
-def _check_storage(inventory: Inventory, source: _source.Source, *, directory: str) -> Findings:
+def _check_storage(inventory: Inventory, source: _source.Source, *, directory: str) -> ProblemTexts:
     remote = inventory.get_setting("cluster_remote")
     if any(_is_nested(remote, path) for path in (source.footprint.remote, source.directory)):
         yield (
@@ -101,7 +98,7 @@ def _is_nested(first: str, second: str) -> bool:
     return one.is_relative_to(other) or other.is_relative_to(one)
 
 
-def _check_settings(inventory: Inventory, source: _source.Source) -> Findings:
+def _check_settings(inventory: Inventory, source: _source.Source) -> ProblemTexts:
     master = inventory.masters[0]
     if inventory.get_setting("cluster_name") == source.name:
         yield (
@@ -117,7 +114,7 @@ def _check_settings(inventory: Inventory, source: _source.Source) -> Findings:
         yield "a copy is made from a snapshot", "Leave out restore_from"
 
 
-def _check_wishes(inventory: Inventory) -> Findings:
+def _check_wishes(inventory: Inventory) -> ProblemTexts:
     master = inventory.masters[0]
     starts = inventory.get_variable(master, "restore_copy_starts", [])
     if inventory.get_setting("cluster_network") == NONE and not starts:
@@ -139,7 +136,7 @@ def _check_wishes(inventory: Inventory) -> Findings:
             )
 
 
-def _check_flags(inventory: Inventory) -> Findings:
+def _check_flags(inventory: Inventory) -> ProblemTexts:
     for host in inventory.masters:
         flags = inventory.get_flags(host, "masters_api_server_flags")
         refused = [flag for flag in REFUSED_FLAGS if flag in flags]

@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import ERROR, Finding, show_hosts
 from ..._state._etcd_data import _move_plan, _recovery_plan
 from ._model import ClusterFacts
-from ._terms import API, BROKEN, ETCD, NODES, StatusFinding, format_playbook
+from ._terms import API, ETCD, NODES, format_playbook
 
 KIND_CATEGORIES = {"etcd": ETCD, "master": API, "node": NODES}
 
 
-def check_addresses(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_addresses(facts: ClusterFacts) -> Iterator[Finding]:
     """Report all hosts in one finding that lack the address of their components."""
     moved = tuple(name for name, host in facts.hosts.items() if host.lost_address)
     if not moved:
@@ -30,7 +30,7 @@ def check_addresses(facts: ClusterFacts) -> Iterator[StatusFinding]:
     if outdated:
         what += f". First set node_address of {show_hosts(outdated)} to the new one"
     category, *others = _list_categories(facts, moved)
-    yield StatusFinding(BROKEN, category, what, command, moved, also=tuple(others))
+    yield Finding(ERROR, what, command, moved, category=category, also=tuple(others))
 
 
 def _list_categories(facts: ClusterFacts, names: Collection[str]) -> list[str]:

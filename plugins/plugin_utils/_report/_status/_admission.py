@@ -7,11 +7,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from ....module_utils._problem import ERROR, WARNING, Finding
 from ....module_utils._symptoms import _model as _symptoms_model
 from ....module_utils._symptoms._model import Symptom
 from . import _symptoms
 from ._model import ClusterFacts
-from ._terms import ADMISSION, BROKEN, WARNING, StatusFinding
+from ._terms import ADMISSION
 
 DRY_RUN_COMMAND = (
     f"kubectl --namespace=default run {_symptoms_model.DRY_RUN_NAME} --image={_symptoms_model.DRY_RUN_IMAGE} --dry-run=server"
@@ -28,7 +29,7 @@ def _is_caused_by(refusal: Symptom, webhooks: Iterable[Symptom]) -> bool:
     return any(_explains(webhook, refusal) for webhook in webhooks)
 
 
-def check_webhooks(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_webhooks(facts: ClusterFacts) -> Iterator[Finding]:
     """Report webhooks that cannot be called, with one finding for each backend."""
     refusals = _symptoms.get_symptoms(facts, _symptoms_model.POD_CREATION)
     webhooks = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOKS)
@@ -51,10 +52,10 @@ def check_webhooks(facts: ClusterFacts) -> Iterator[StatusFinding]:
             )
             if blocker.kind:
                 command = _symptoms.format_kubectl(blocker)
-        yield StatusFinding(_symptoms.get_state(first), ADMISSION, what, command)
+        yield Finding(_symptoms.get_severity(first), what, command, category=ADMISSION)
 
 
-def check_pod_creation(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_pod_creation(facts: ClusterFacts) -> Iterator[Finding]:
     """Report API servers that have refused a pod in a dry run, unless a webhook that is down explains it."""
     webhooks = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOKS)
     all_refusals = _symptoms.get_symptoms(facts, _symptoms_model.POD_CREATION)
@@ -66,10 +67,10 @@ def check_pod_creation(facts: ClusterFacts) -> Iterator[StatusFinding]:
         command = _symptoms.format_kubectl(first) if first.kind else DRY_RUN_COMMAND
         if not first.is_serious:
             what = f"a plain pod is denied in the namespace default, and others may be too: {first.cause}"
-            yield StatusFinding(WARNING, ADMISSION, what, command)
+            yield Finding(WARNING, what, command, category=ADMISSION)
         elif ready_servers <= refusing_servers:
-            yield StatusFinding(BROKEN, ADMISSION, f"no pod can be created: {first.cause}", command)
+            yield Finding(ERROR, f"no pod can be created: {first.cause}", command, category=ADMISSION)
         else:
             what = f"no pod can be created through {_symptoms.format_subjects(group)}: {first.cause}"
             masters = tuple(refusal.subject for refusal in group if refusal.subject in ready_servers)
-            yield StatusFinding(BROKEN, ADMISSION, what, command, masters)
+            yield Finding(ERROR, what, command, masters, category=ADMISSION)

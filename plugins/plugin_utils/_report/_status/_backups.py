@@ -11,25 +11,25 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import WARNING, Finding, show_hosts
 from ._model import ClusterFacts, find_newest_snapshot_time
-from ._terms import BACKUPS, DAY, WARNING, StatusFinding, format_days, format_playbook, format_ssh
+from ._terms import BACKUPS, DAY, format_days, format_playbook, format_ssh
 
 UPLOAD_SECONDS = 3600
 """How long a new snapshot may wait for its upload."""
 
 
-def check_backups(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_backups(facts: ClusterFacts) -> Iterator[Finding]:
     command = format_playbook(facts, "backup")
     # These problems overlap, so only the first one is reported.
     for find_problem in (_find_storage_problem, _find_snapshot_problem, _find_record_problem):
         what = find_problem(facts)
         if what:
-            yield StatusFinding(WARNING, BACKUPS, what, command)
+            yield Finding(WARNING, what, command, category=BACKUPS)
             break
     if facts.backup and not facts.backup_has_keys:
         what = "the last backup has no CAs and keys, so nobody could read its Secrets"
-        yield StatusFinding(WARNING, BACKUPS, what, f"With pki_archive_passphrase set: {command}")
+        yield Finding(WARNING, what, f"With pki_archive_passphrase set: {command}", category=BACKUPS)
 
 
 def _find_storage_problem(facts: ClusterFacts) -> str:
@@ -81,29 +81,33 @@ def find_last_snapshot_time(facts: ClusterFacts) -> float:
     return max(times)
 
 
-def check_snapshot_timers(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_snapshot_timers(facts: ClusterFacts) -> Iterator[Finding]:
     failed = tuple(sorted(name for name, host in facts.hosts.items() if host.units.get(SNAPSHOT_UNIT) == "failed"))
     if failed:
         what = (
             f"{SNAPSHOT_UNIT} has failed on {show_hosts(failed)}. "
             "It saves no snapshot if the disk has too little room, or if the member is not healthy"
         )
-        yield StatusFinding(WARNING, BACKUPS, what, format_ssh(facts, failed, f"journalctl -u {SNAPSHOT_UNIT}"), failed)
+        yield Finding(
+            WARNING, what, format_ssh(facts, failed, f"journalctl -u {SNAPSHOT_UNIT}"), failed, category=BACKUPS
+        )
 
 
-def check_uploads(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_uploads(facts: ClusterFacts) -> Iterator[Finding]:
     """Report members whose snapshots do not reach the backup storage, and files there with a wrong time."""
     storage = facts.topology.get("remote") or {}
     failed = tuple(sorted(name for name, host in facts.hosts.items() if host.units.get(UPLOAD_UNIT) == "failed"))
     if failed:
         what = f"the upload of snapshots has failed on {show_hosts(failed)}"
-        yield StatusFinding(WARNING, BACKUPS, what, format_ssh(facts, failed, f"journalctl -u {UPLOAD_UNIT}"), failed)
+        yield Finding(
+            WARNING, what, format_ssh(facts, failed, f"journalctl -u {UPLOAD_UNIT}"), failed, category=BACKUPS
+        )
 
     late = tuple(name for name in _list_late_members(facts) if name not in failed)
     if late:
         what = f"the newest snapshot of {show_hosts(late)} is not in {storage['path']}"
         command = format_ssh(facts, late, f"systemctl status {UPLOAD_UNIT}.timer {UPLOAD_UNIT}")
-        yield StatusFinding(WARNING, BACKUPS, what, command, late)
+        yield Finding(WARNING, what, command, late, category=BACKUPS)
 
     upload_times = _find_upload_times(facts)
     oldest_allowed = facts.now - facts.settings.backup_days * DAY
@@ -112,14 +116,14 @@ def check_uploads(facts: ClusterFacts) -> Iterator[StatusFinding]:
         age = facts.now - max(upload_times[name] for name in old)
         what = f"the last upload of {show_hosts(old)} is {format_days(age)} old"
         command = format_ssh(facts, old, "systemctl status etcd-snapshot.timer etcd-snapshot")
-        yield StatusFinding(WARNING, BACKUPS, what, command, old)
+        yield Finding(WARNING, what, command, old, category=BACKUPS)
 
     if storage.get("misdated_uploads"):
         what = f"uploads in {storage['path']} are named after a later time, and are ignored: {', '.join(storage['misdated_uploads'])}"
         remedy = (
             "Delete them. Unless the clock of that member was wrong, replace the key in cluster_remote_member_settings"
         )
-        yield StatusFinding(WARNING, BACKUPS, what, remedy)
+        yield Finding(WARNING, what, remedy, category=BACKUPS)
 
 
 def _find_upload_times(facts: ClusterFacts) -> dict[str, float]:
@@ -147,12 +151,14 @@ def build_notes(facts: ClusterFacts) -> Iterator[dict[str, str]]:
         yield {"category": BACKUPS, "what": f"the backup storage has no upload of {show_hosts(names)} yet"}
 
 
-def check_drill(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_drill(facts: ClusterFacts) -> Iterator[Finding]:
     """Report a failed or overdue drill. A cluster without any has no finding: the report says that none is known."""
     drill = facts.drill
     age = facts.now - drill.time
     command = format_playbook(facts, "drill")
     if drill.begun > drill.time:
-        yield StatusFinding(WARNING, BACKUPS, "the last drill has failed, or has not ended", command, since=drill.begun)
+        yield Finding(
+            WARNING, "the last drill has failed, or has not ended", command, category=BACKUPS, since=drill.begun
+        )
     elif drill.time and 0 < facts.settings.drill_days * DAY < age:
-        yield StatusFinding(WARNING, BACKUPS, f"no drill has passed for {format_days(age)}", command)
+        yield Finding(WARNING, f"no drill has passed for {format_days(age)}", command, category=BACKUPS)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Iterable
 
+from ....module_utils._problem import Finding
 from . import (
     _addresses,
     _admission,
@@ -31,7 +32,6 @@ from . import (
     _workloads,
 )
 from ._model import ClusterFacts
-from ._terms import StatusFinding
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,7 +47,7 @@ class Check:
 
     name: str
     question: str
-    run: Callable[[ClusterFacts], Iterable[StatusFinding]]
+    run: Callable[[ClusterFacts], Iterable[Finding]]
     remedy: str
 
 

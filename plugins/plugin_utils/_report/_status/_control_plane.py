@@ -9,12 +9,12 @@ from collections.abc import Iterator, Mapping
 
 from ....module_utils._etcd import _maintenance_plan, _quorum
 from ....module_utils._kubernetes import _cluster_state
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts
 from ....module_utils._symptoms import _model as _symptoms_model
 from ..._state._etcd_data import _recovery_plan
 from . import _symptoms
 from ._model import ClusterFacts
-from ._terms import API, BROKEN, ETCD, WARNING, StatusFinding, format_count, format_playbook, format_ssh, group_hosts
+from ._terms import API, ETCD, format_count, format_playbook, format_ssh, group_hosts
 
 
 def describe_fault_tolerance(facts: ClusterFacts) -> str:
@@ -26,7 +26,7 @@ def describe_fault_tolerance(facts: ClusterFacts) -> str:
     return f"; {format_count(facts.etcd.spare, 'more member')} may fail"
 
 
-def check_etcd(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_etcd(facts: ClusterFacts) -> Iterator[Finding]:
     """Check the quorum, members, alarms, leader and database size of etcd."""
     journal_command = format_ssh(facts, facts.topology["etcd"], "journalctl --unit=etcd --lines=50")
     if facts.etcd.problem:
@@ -34,14 +34,14 @@ def check_etcd(facts: ClusterFacts) -> Iterator[StatusFinding]:
         return
     yield from _check_members(facts, journal_command)
     for alarm in facts.etcd.alarms:
-        yield StatusFinding(BROKEN, ETCD, f"there is the alarm {alarm}", format_playbook(facts, "maintain_etcd"))
+        yield Finding(ERROR, f"there is the alarm {alarm}", format_playbook(facts, "maintain_etcd"), category=ETCD)
     if not facts.etcd.leader:
-        yield StatusFinding(BROKEN, ETCD, "there is no leader", journal_command)
+        yield Finding(ERROR, "there is no leader", journal_command, category=ETCD)
     percent_used = {member.name: 100 * member.size / member.quota for member in facts.etcd.members if member.quota}
     yield from _check_database_size(facts, percent_used, database="the database of")
 
 
-def _check_members(facts: ClusterFacts, journal_command: str) -> Iterator[StatusFinding]:
+def _check_members(facts: ClusterFacts, journal_command: str) -> Iterator[Finding]:
     reported = facts.get_broken_hosts(ETCD)
     for member in facts.etcd.members:
         if not member.healthy and member.name not in reported:
@@ -51,35 +51,33 @@ def _check_members(facts: ClusterFacts, journal_command: str) -> Iterator[Status
             # The name comes from etcd. A compromised host could lead the operator to a server of its own.
             if member.name in facts.topology["etcd"]:
                 command = format_ssh(facts, [member.name], "systemctl status etcd")
-            yield StatusFinding(BROKEN, ETCD, what, command, (member.name,))
+            yield Finding(ERROR, what, command, (member.name,), category=ETCD)
         elif member.learner:
             what = f"{member.name} is still a learner and has no vote"
-            yield StatusFinding(WARNING, ETCD, what, format_playbook(facts, "site"), (member.name,))
+            yield Finding(WARNING, what, format_playbook(facts, "site"), (member.name,), category=ETCD)
 
 
-def _check_database_size(
-    facts: ClusterFacts, percent_used: Mapping[str, float], *, database: str
-) -> Iterator[StatusFinding]:
+def _check_database_size(facts: ClusterFacts, percent_used: Mapping[str, float], *, database: str) -> Iterator[Finding]:
     """Report the member with the fullest database, if that is near its quota."""
     fullest = max(percent_used, key=lambda name: percent_used[name], default="")
     if fullest and percent_used[fullest] >= _maintenance_plan.FULL_PERCENT:
         what = f"{database} {fullest} has {percent_used[fullest]:.0f} % of its maximum size"
-        yield StatusFinding(WARNING, ETCD, what, format_playbook(facts, "maintain_etcd"), (fullest,))
+        yield Finding(WARNING, what, format_playbook(facts, "maintain_etcd"), (fullest,), category=ETCD)
 
 
-def _report_unreachable_etcd(facts: ClusterFacts, command: str) -> Iterator[StatusFinding]:
+def _report_unreachable_etcd(facts: ClusterFacts, command: str) -> Iterator[Finding]:
     members = set(facts.topology["etcd"])
     # An API server is ready only if etcd has quorum. With --limit, the run may have no member.
     if facts.api.is_ready or members.isdisjoint(facts.hosts):
-        yield StatusFinding(WARNING, ETCD, f"the members could not be queried: {facts.etcd.problem}", command)
+        yield Finding(WARNING, f"the members could not be queried: {facts.etcd.problem}", command, category=ETCD)
     elif recovery := _find_recovery(facts):
         yield recovery
     elif not members.issubset(facts.get_broken_hosts(ETCD)):
         what = f"there is no quorum, so the API does not work. {facts.etcd.problem}"
-        yield StatusFinding(BROKEN, ETCD, what, command, tuple(facts.topology["masters"]), also=(API,))
+        yield Finding(ERROR, what, command, tuple(facts.topology["masters"]), category=ETCD, also=(API,))
 
 
-def _find_recovery(facts: ClusterFacts) -> StatusFinding | None:
+def _find_recovery(facts: ClusterFacts) -> Finding | None:
     """Name the recovery that loses least, if too few members are left for a quorum."""
     members = facts.topology["etcd"]
     observed = [name for name in members if name in facts.hosts and not facts.hosts[name].problem]
@@ -98,10 +96,10 @@ def _find_recovery(facts: ClusterFacts) -> StatusFinding | None:
         sentences.append(f"There is no etcd data on {show_hosts(observed)}")
         option = "-e restore_snapshot=latest"
     command = format_playbook(facts, "restore", option)
-    return StatusFinding(BROKEN, ETCD, ". ".join(sentences), command, tuple(facts.topology["masters"]), also=(API,))
+    return Finding(ERROR, ". ".join(sentences), command, tuple(facts.topology["masters"]), category=ETCD, also=(API,))
 
 
-def check_events_etcd(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_events_etcd(facts: ClusterFacts) -> Iterator[Finding]:
     """Check the etcd for Events. If the main etcd does not answer, only that is reported."""
     members = {name: host for name, host in facts.hosts.items() if _has_events_member(facts, name)}
     if not members or facts.etcd.problem:
@@ -112,7 +110,7 @@ def check_events_etcd(facts: ClusterFacts) -> Iterator[StatusFinding]:
             "If site cannot start it, add -e cluster_events_store=shared"
         )
         masters = tuple(facts.topology["masters"])
-        yield StatusFinding(BROKEN, ETCD, what, format_playbook(facts, "site"), masters, also=(API,))
+        yield Finding(ERROR, what, format_playbook(facts, "site"), masters, category=ETCD, also=(API,))
         return
 
     reported = facts.get_broken_hosts(ETCD)
@@ -122,10 +120,10 @@ def check_events_etcd(facts: ClusterFacts) -> Iterator[StatusFinding]:
     for (trouble, has_quorum), names in group_hosts(states).items():
         what = f"etcd-events is not healthy on {show_hosts(names)}: {trouble or 'it does not answer'}"
         if not has_quorum:
-            yield StatusFinding(BROKEN, ETCD, what, format_ssh(facts, names, "systemctl status etcd-events"), names)
+            yield Finding(ERROR, what, format_ssh(facts, names, "systemctl status etcd-events"), names, category=ETCD)
         elif trouble:
             # A member with a quorum reports only alarms.
-            yield StatusFinding(BROKEN, ETCD, what, format_playbook(facts, "maintain_etcd"), names)
+            yield Finding(ERROR, what, format_playbook(facts, "maintain_etcd"), names, category=ETCD)
 
     percent_used = {name: host.events_percent for name, host in members.items()}
     for finding in _check_database_size(facts, percent_used, database="the database of etcd-events on"):
@@ -139,7 +137,7 @@ def _has_events_member(facts: ClusterFacts, name: str) -> bool:
     return is_wanted and not host.problem and "etcd-events" in host.units
 
 
-def check_api_servers(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_api_servers(facts: ClusterFacts) -> Iterator[Finding]:
     if facts.is_locked_out:
         return
     reported = facts.get_broken_hosts(API)
@@ -147,19 +145,19 @@ def check_api_servers(facts: ClusterFacts) -> Iterator[StatusFinding]:
     unit_status = "systemctl status kube-apiserver"
     if facts.api.problem and not masters.issubset(reported):
         # With --limit, the run may have no master.
-        state = WARNING if masters.isdisjoint(facts.hosts) else BROKEN
+        severity = WARNING if masters.isdisjoint(facts.hosts) else ERROR
         what = f"no API server could be queried: {facts.api.problem}"
-        yield StatusFinding(state, API, what, format_ssh(facts, masters, unit_status))
+        yield Finding(severity, what, format_ssh(facts, masters, unit_status), category=API)
     for name, server in facts.api.servers.items():
         if name in masters and server.cause and name not in reported:
             what = f"the API server of {name} is not ready: {server.cause}"
-            yield StatusFinding(BROKEN, API, what, format_ssh(facts, [name], unit_status), (name,))
+            yield Finding(ERROR, what, format_ssh(facts, [name], unit_status), (name,), category=API)
     if facts.api.is_ready:
         for line in facts.api.unread:
-            yield StatusFinding(WARNING, API, f"not readable: {line}", format_playbook(facts, "site"))
+            yield Finding(WARNING, f"not readable: {line}", format_playbook(facts, "site"), category=API)
 
 
-def check_virtual_address(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_virtual_address(facts: ClusterFacts) -> Iterator[Finding]:
     """Check that exactly one master holds the virtual address of the API."""
     address = facts.topology["api"]["virtual_address"]
     if not address:
@@ -171,25 +169,25 @@ def check_virtual_address(facts: ClusterFacts) -> Iterator[StatusFinding]:
     journal = "journalctl --unit=api-virtual-address --lines=50"
     if len(holders) > 1:
         what = f"the virtual address {address} is on {show_hosts(holders)}"
-        yield StatusFinding(BROKEN, API, what, format_ssh(facts, holders, journal), holders)
+        yield Finding(ERROR, what, format_ssh(facts, holders, journal), holders, category=API)
     elif not holders and len(candidates) == len(masters) and not has_moved:
         what = f"the virtual address {address} is on no master"
-        yield StatusFinding(BROKEN, API, what, format_ssh(facts, candidates, journal))
+        yield Finding(ERROR, what, format_ssh(facts, candidates, journal), category=API)
 
 
-def check_leaders(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_leaders(facts: ClusterFacts) -> Iterator[Finding]:
     """Report controllers without a leader. A process that runs may still hang, or be unable to write its Lease."""
     for symptom in _symptoms.get_symptoms(facts, _symptoms_model.LEADERS):
         component = symptom.subject
         what = f"{component} has no working leader: {symptom.cause}"
         if component == _symptoms_model.CLOUD_CONTROLLER:
             if facts.topology["has_cloud_provider"]:
-                yield StatusFinding(BROKEN, API, what, _symptoms.format_kubectl(symptom), since=symptom.since)
+                yield Finding(ERROR, what, _symptoms.format_kubectl(symptom), category=API, since=symptom.since)
         elif component in _cluster_state.CONTROLLERS and component not in facts.settings.without_election:
             master = _choose_master_to_inspect(facts, component, last_leader=symptom.node)
             if master is not None:
                 command = format_ssh(facts, [master], f"journalctl --unit={component} --lines=50")
-                yield StatusFinding(BROKEN, API, what, command, since=symptom.since)
+                yield Finding(ERROR, what, command, category=API, since=symptom.since)
 
 
 def _choose_master_to_inspect(facts: ClusterFacts, component: str, *, last_leader: str) -> str | None:
@@ -204,10 +202,12 @@ def _choose_master_to_inspect(facts: ClusterFacts, component: str, *, last_leade
     return min(unobserved, default=None)
 
 
-def check_aggregated_apis(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_aggregated_apis(facts: ClusterFacts) -> Iterator[Finding]:
     symptoms = _symptoms.get_symptoms(facts, _symptoms_model.AGGREGATED_APIS)
     for group in _symptoms.group_symptoms(symptoms):
         first = group[0]
         names = _symptoms.format_subjects(group)
         what = f"the aggregated API {names} does not answer, so no namespace can be deleted: {first.cause}"
-        yield StatusFinding(_symptoms.get_state(first), API, what, _symptoms.format_kubectl(first), since=first.since)
+        yield Finding(
+            _symptoms.get_severity(first), what, _symptoms.format_kubectl(first), category=API, since=first.since
+        )

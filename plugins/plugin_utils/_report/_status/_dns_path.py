@@ -8,14 +8,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils._host_observation import Dns
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import ERROR, WARNING, Finding, Severity, show_hosts
 from ....module_utils._smoke import _dns
 from ....module_utils._symptoms import _cluster_dns
 from ....module_utils._symptoms import _model as _symptoms_model
 from . import _symptoms
 from ._model import ClusterFacts
 from ._parse import sanitize_text
-from ._terms import BROKEN, DNS, NETWORK, NODES, WARNING, StatusFinding, format_playbook, group_hosts
+from ._terms import DNS, NETWORK, NODES, format_playbook, group_hosts
 
 
 def is_usual_address_used(facts: ClusterFacts) -> bool:
@@ -27,7 +27,7 @@ def is_usual_address_used(facts: ClusterFacts) -> bool:
     return not servers or facts.topology["services"]["dns"] in servers
 
 
-def check_dns_path(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_dns_path(facts: ClusterFacts) -> Iterator[Finding]:
     if not facts.settings.coredns or not facts.api.is_complete or DNS in facts.broken:
         return
     reported = facts.get_broken_hosts(NODES, NETWORK)
@@ -41,33 +41,33 @@ def check_dns_path(facts: ClusterFacts) -> Iterator[StatusFinding]:
         problem = _find_problem(facts, name, host.dns, policies=policies)
         if problem:
             problems.append((problem, name))
-    for (state, what), names in group_hosts(problems).items():
+    for (severity, what), names in group_hosts(problems).items():
         command = format_playbook(facts, "smoke_test", f"--limit {min(names)}")
-        yield StatusFinding(state, DNS, f"pods on {show_hosts(names)} {sanitize_text(what)}", command, names)
+        yield Finding(severity, f"pods on {show_hosts(names)} {sanitize_text(what)}", command, names, category=DNS)
 
 
-def _find_problem(facts: ClusterFacts, node: str, dns: Dns, *, policies: set[str]) -> tuple[str, str] | None:
-    """Return the state and text of a node's problem.
+def _find_problem(facts: ClusterFacts, node: str, dns: Dns, *, policies: set[str]) -> tuple[Severity, str] | None:
+    """Return the severity and text of a node's problem.
 
     None if it has none, or if its queries may be blocked on purpose.
     """
     if not dns["servers"]:
-        return BROKEN, "get no DNS server of the cluster, because kubelet has no clusterDNS"
+        return ERROR, "get no DNS server of the cluster, because kubelet has no clusterDNS"
     lookup = dns["pods"] or dns["host"]
     if not lookup or not (lookup["udp"] or lookup["tcp"]):
         return None
     problem = lookup["udp"] or lookup["tcp"]
-    state = BROKEN if lookup["udp"] else WARNING
+    severity = ERROR if lookup["udp"] else WARNING
     protocol = "UDP" if lookup["udp"] else "TCP"
     what = f"cannot resolve {dns['name']} over {protocol} at {', '.join(dns['servers'])}, the clusterDNS of kubelet: {problem}"
     if _dns.has_answered(problem):
-        return state, what
+        return severity, what
     if _is_silence_explained(facts, node, dns, policies=policies):
         return None
     if dns["host"]:
         host_problem = dns["host"]["udp"] if protocol == "UDP" else dns["host"]["tcp"]
         if host_problem:
-            return state, what
+            return severity, what
     # Only pods have failed. A sandbox such as Kata takes over the network of its pod, so that proves less.
     return None if policies else (WARNING, what)
 
@@ -86,7 +86,7 @@ def _is_silence_explained(facts: ClusterFacts, node: str, dns: Dns, *, policies:
     return dns["pods"] is None and node in facts.api.nodes and bool(facts.api.nodes[node].taints)
 
 
-def check_external_names(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_external_names(facts: ClusterFacts) -> Iterator[Finding]:
     """Report CoreDNS pods that resolve no external name, although a master does."""
     name_servers = {name: set(host.dns["name_servers"]) for name, host in facts.hosts.items() if host.dns}
     # The first master that could be observed runs the probes.
@@ -100,7 +100,7 @@ def check_external_names(facts: ClusterFacts) -> Iterator[StatusFinding]:
         first = group[0]
         nodes = _symptoms.list_nodes(group)
         what = f"CoreDNS on {show_hosts(nodes)} resolves no external name ({first.cause}), although {master} does. "
-        state = WARNING
+        severity = WARNING
         command = f"kubectl --namespace=kube-system logs --tail=20 {first.name}"
         if has_other_servers(first):
             # Such a node may be cut off on purpose.
@@ -109,6 +109,6 @@ def check_external_names(facts: ClusterFacts) -> Iterator[StatusFinding]:
             what += "It may still use former name servers, or a NetworkPolicy or the CNI keeps it from them"
         else:
             what += "It keeps the name servers that its node had when the pod started"
-            state = BROKEN
+            severity = ERROR
             command = "kubectl --namespace=kube-system rollout restart deployment coredns"
-        yield StatusFinding(state, DNS, what, command, nodes)
+        yield Finding(severity, what, command, nodes, category=DNS)

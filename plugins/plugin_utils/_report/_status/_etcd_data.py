@@ -7,15 +7,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils._problem import ERROR, Finding
 from ..._plan._etcd import _damage_plan
 from ..._plan._etcd._damage_plan import EVENTS_ETCD, MAIN_ETCD
 from ..._state._etcd_data import _recovery_plan
 from ._control_plane import describe_fault_tolerance
 from ._model import ClusterFacts
-from ._terms import BROKEN, ETCD, StatusFinding, format_playbook
+from ._terms import ETCD, format_playbook
 
 
-def check_etcd_data(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_etcd_data(facts: ClusterFacts) -> Iterator[Finding]:
     """Report damaged members of the main etcd and of the etcd for Events, with the playbook that repairs them."""
     members = {name: facts.hosts[name] for name in facts.topology["etcd"] if name in facts.hosts}
     quorums = {MAIN_ETCD: not facts.etcd.problem, EVENTS_ETCD: any(host.events_quorum for host in members.values())}
@@ -40,4 +41,4 @@ def check_etcd_data(facts: ClusterFacts) -> Iterator[StatusFinding]:
         }
         for name, damage in damaged.items():
             what = _damage_plan.describe_damage(component, name, damage) + suffix
-            yield StatusFinding(BROKEN, ETCD, what, commands[remedy], (name,))
+            yield Finding(ERROR, what, commands[remedy], (name,), category=ETCD)

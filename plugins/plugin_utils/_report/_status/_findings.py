@@ -8,8 +8,8 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable
 
-from ....module_utils._problem import show_hosts
-from ..._state._witness._categories import Kind
+from ....module_utils._problem import ERROR, NOTE, Finding, show_hosts
+from ..._state._witness._categories import Category
 from ..._state._witness._validation import RESTORE_OPTION
 from . import _inventory_drift, _symptoms
 from ._checks import CHECKS
@@ -33,44 +33,51 @@ from ._terms import (
     VERSIONS,
     WARNING,
     WORKLOADS,
-    StatusFinding,
     format_playbook,
+    get_state,
 )
 from ._workloads import get_category
 
 
-def run_checks(facts: ClusterFacts) -> list[StatusFinding]:
+def run_checks(facts: ClusterFacts) -> list[Finding]:
     """Return all problems of the cluster: what is broken first, then in the order of the categories."""
-    lost = [problem for problem in facts.outdated if problem.kind == Kind.LOST_CLUSTER]
+    lost = [problem for problem in facts.outdated if problem.category == Category.LOST_CLUSTER]
     if lost:
         # Each other finding would follow from this one, and many would name site.
         command = format_playbook(facts, "restore", RESTORE_OPTION)
         what = f"the cluster is lost. {lost[0].what}"
-        return [StatusFinding(BROKEN, INVENTORY, what, command, tuple(facts.hosts), check="inventory")]
+        return [Finding(ERROR, what, command, tuple(facts.hosts), category=INVENTORY, name="inventory")]
     if facts.hosts and all(host.is_empty for host in facts.hosts.values()):
         if foreign := tuple(name for name, host in facts.hosts.items() if host.has_other_installation):
-            finding = _inventory_drift.report_other_installation(facts, foreign, state=BROKEN)
-            return [dataclasses.replace(finding, check="inventory")]
+            finding = _inventory_drift.report_other_installation(facts, foreign, severity=ERROR)
+            return [dataclasses.replace(finding, name="inventory")]
         # A run with a limit knows nothing about the other hosts.
         has_all_hosts = facts.hosts.keys() == facts.topology["hosts"].keys()
         what = "the cluster is not built yet" if has_all_hosts else f"nothing is installed on {show_hosts(facts.hosts)}"
         command = format_playbook(facts, "site")
-        return [StatusFinding(BROKEN, INVENTORY, what, command, tuple(facts.hosts), check="inventory")]
-    findings: list[StatusFinding] = []
+        return [Finding(ERROR, what, command, tuple(facts.hosts), category=INVENTORY, name="inventory")]
+    findings: list[Finding] = []
     # Each check sees what the earlier ones have found broken.
     broken: dict[str, set[str]] = {}
     facts = dataclasses.replace(facts, broken=broken)
     for check in CHECKS:
-        new_findings = [dataclasses.replace(finding, check=check.name) for finding in check.run(facts)]
+        new_findings = [dataclasses.replace(finding, name=check.name) for finding in check.run(facts)]
         for finding in new_findings:
-            if finding.state == BROKEN:
+            validate(finding)
+            if finding.severity is ERROR:
                 for category in (finding.category, *finding.also):
                     broken.setdefault(category, set()).update(finding.hosts)
         findings.extend(new_findings)
-    return sorted(findings, key=lambda finding: (finding.state != BROKEN, CATEGORIES.index(finding.category)))
+    return sorted(findings, key=lambda finding: (finding.severity is not ERROR, CATEGORIES.index(finding.category)))
 
 
-def compute_category_states(facts: ClusterFacts, findings: Iterable[StatusFinding]) -> dict[str, str]:
+def validate(finding: Finding) -> None:
+    """Refuse what the report would misread, or leave out."""
+    if finding.severity is NOTE or {finding.category, *finding.also}.difference(CATEGORIES):
+        raise ValueError(f"A finding has a severity or a category that status does not know: {finding}")
+
+
+def compute_category_states(facts: ClusterFacts, findings: Iterable[Finding]) -> dict[str, str]:
     """Return the state of each category that the cluster has. It is UNKNOWN if it could not be checked."""
     states = dict.fromkeys(CATEGORIES, HEALTHY)
     if facts.hosts and all(host.problem for host in facts.hosts.values()):
@@ -87,13 +94,13 @@ def compute_category_states(facts: ClusterFacts, findings: Iterable[StatusFindin
     if not facts.settings.coredns:
         del states[DNS]
     # Warnings come first, so that BROKEN overwrites them.
-    for finding in sorted(findings, key=lambda finding: finding.state == BROKEN):
-        states.update(dict.fromkeys((finding.category, *finding.also), finding.state))
+    for finding in sorted(findings, key=lambda finding: finding.severity is ERROR):
+        states.update(dict.fromkeys((finding.category, *finding.also), get_state(finding)))
     return states
 
 
-def compute_cluster_state(findings: Iterable[StatusFinding]) -> str:
-    states = {finding.state for finding in findings}
+def compute_cluster_state(findings: Iterable[Finding]) -> str:
+    states = {get_state(finding) for finding in findings}
     if BROKEN in states:
         return BROKEN
     if WARNING in states:

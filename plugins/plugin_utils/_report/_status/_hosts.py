@@ -13,8 +13,8 @@ from collections.abc import Iterator, Sequence
 from ....module_utils import _component_table, _effects
 from ....module_utils._components._model import CRASH_LOOP
 from ....module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
-from ....module_utils._problem import show_hosts
-from ..._action._contact_causes import ContactProblem
+from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts
+from ..._action._contact_causes import ContactFailure
 from ..._observe._preflight import _fitness
 from ..._settings._hosts import _runtime_rebuild
 from . import _pod_network
@@ -22,15 +22,12 @@ from ._control_plane import describe_fault_tolerance
 from ._model import ClusterFacts, HostState
 from ._terms import (
     API,
-    BROKEN,
     CERTIFICATES,
     ETCD,
     HOSTS,
     LOAD_BALANCERS,
     NETWORK,
     NODES,
-    WARNING,
-    StatusFinding,
     conjugate_be,
     format_count,
     format_playbook,
@@ -57,7 +54,7 @@ RUNNING = ("active", "reloading")
 UNIT_STATES = {"inactive": "is stopped", "failed": "has failed", CRASH_LOOP: "is in a crash loop"}
 
 
-def check_observed(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_observed(facts: ClusterFacts) -> Iterator[Finding]:
     """Report hosts that could not be observed. It is only a warning if the cluster shows that their components work."""
     unobserved = []
     for name, host in facts.hosts.items():
@@ -76,12 +73,12 @@ def check_observed(facts: ClusterFacts) -> Iterator[StatusFinding]:
             what += f". {contact.remedy}"
         command = _suggest_command(facts, names, contact)
         if not categories:
-            yield StatusFinding(WARNING, HOSTS, what, command, names)
+            yield Finding(WARNING, what, command, names, category=HOSTS)
             continue
         since = 0.0
         if NODES in categories:
             since = min((facts.api.nodes[name].since for name in names if name in facts.api.nodes), default=0.0)
-        yield StatusFinding(BROKEN, categories[0], what, command, names, since=since, also=categories[1:])
+        yield Finding(ERROR, what, command, names, category=categories[0], also=categories[1:], since=since)
 
 
 def _get_cause(host: HostState) -> str:
@@ -91,7 +88,7 @@ def _get_cause(host: HostState) -> str:
     return "" if host.unreachable else host.problem
 
 
-def _suggest_command(facts: ClusterFacts, names: Sequence[str], contact: ContactProblem | None) -> str:
+def _suggest_command(facts: ClusterFacts, names: Sequence[str], contact: ContactFailure | None) -> str:
     if not contact:
         return format_ssh(facts, names, "systemctl --failed")
     return contact.command or format_playbook(facts, "status", *contact.option.split())
@@ -112,7 +109,7 @@ def _find_affected_categories(facts: ClusterFacts, name: str) -> tuple[str, ...]
     return tuple(categories)
 
 
-def check_wiped(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_wiped(facts: ClusterFacts) -> Iterator[Finding]:
     """Report hosts that have lost all components, while the cluster still counts on them."""
     known = {*facts.api.nodes, *(member.name for member in facts.etcd.members)} - facts.get_broken_hosts()
     empty = [name for name, host in facts.hosts.items() if host.is_empty and not host.has_other_installation]
@@ -131,19 +128,19 @@ def check_wiped(facts: ClusterFacts) -> Iterator[StatusFinding]:
         # A node stays Ready for a while without its kubelet.
         if NODES not in categories and not facts.api.nodes.keys().isdisjoint(names):
             also += (NODES,)
-        yield StatusFinding(BROKEN, categories[0], what, format_playbook(facts, "site"), names, also=also)
+        yield Finding(ERROR, what, format_playbook(facts, "site"), names, category=categories[0], also=also)
 
 
-def check_runtime_data(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_runtime_data(facts: ClusterFacts) -> Iterator[Finding]:
     for name, host in facts.hosts.items():
         for component, line in host.runtime_damage.items():
             command = format_playbook(facts, "site", _runtime_rebuild.format_options([name]))
-            yield StatusFinding(
-                BROKEN, NODES, f"the data of {component} on {name} is damaged: {line}", command, (name,)
+            yield Finding(
+                ERROR, f"the data of {component} on {name} is damaged: {line}", command, (name,), category=NODES
             )
 
 
-def check_components(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_components(facts: ClusterFacts) -> Iterator[Finding]:
     """Report components that do not run on observed hosts."""
     not_ready = {name for name, node in facts.api.nodes.items() if not node.ready}
     for (component, state), names in group_hosts_by(facts, _list_stopped_units).items():
@@ -155,7 +152,7 @@ def check_components(facts: ClusterFacts) -> Iterator[StatusFinding]:
         # A node does not stay ready without its network or its load balancer.
         also = (NODES,) if category in (NETWORK, LOAD_BALANCERS) and not_ready.intersection(names) else ()
         command = format_ssh(facts, names, f"systemctl status {component}")
-        yield StatusFinding(BROKEN, category, what, command, names, also=also)
+        yield Finding(ERROR, what, command, names, category=category, also=also)
 
 
 def _list_stopped_units(host: HostState) -> Iterator[tuple[str, str]]:
@@ -173,7 +170,7 @@ def _list_stopped_units(host: HostState) -> Iterator[tuple[str, str]]:
         yield component, state
 
 
-def check_trust(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_trust(facts: ClusterFacts) -> Iterator[Finding]:
     """Report processes that reject the certificates of a new CA.
 
     etcd members that cannot be queried for this reason may still have a quorum.
@@ -186,10 +183,10 @@ def check_trust(facts: ClusterFacts) -> Iterator[StatusFinding]:
             categories.append(COMPONENT_CATEGORIES[component])
         command = format_playbook(facts, "rotate_ca")
         also = (*categories[1:], CERTIFICATES)
-        yield StatusFinding(BROKEN, categories[0], str(problem), command, tuple(sorted(hosts)), also=also)
+        yield Finding(ERROR, str(problem), command, tuple(sorted(hosts)), category=categories[0], also=also)
 
 
-def check_drift(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_drift(facts: ClusterFacts) -> Iterator[Finding]:
     """Report what something else has removed or changed on a host. The playbook site restores it."""
     site = format_playbook(facts, "site")
     for (component, drift), names in group_hosts_by(
@@ -199,20 +196,20 @@ def check_drift(facts: ClusterFacts) -> Iterator[StatusFinding]:
             continue  # Its drift has the same cause as that of the pod network.
         if component == _component_table.POLICY_ENGINE:
             what = f"no NetworkPolicy is enforced on {show_hosts(names)}: {drift.text}"
-            yield StatusFinding(BROKEN, NETWORK, what, site, names)
+            yield Finding(ERROR, what, site, names, category=NETWORK)
         elif component == _component_table.POD_FIREWALL:
             what = f"the pod network is not protected on {show_hosts(names)}: {drift.text}"
-            yield StatusFinding(BROKEN, NETWORK, what, site, names)
+            yield Finding(ERROR, what, site, names, category=NETWORK)
         elif drift.effect != _effects.NOT_ON_NETWORK:
             yield _pod_network.build_drift_finding(facts, drift, names)
         else:
-            yield StatusFinding(WARNING, HOSTS, f"{drift.text} on {show_hosts(names)}", site, names)
+            yield Finding(WARNING, f"{drift.text} on {show_hosts(names)}", site, names, category=HOSTS)
     damaged = group_hosts((host.damage, name) for name, host in facts.hosts.items() if host.damage)
     for differences, names in damaged.items():
         what = f"{show_hosts(names)}: {differences[0]}"
         if len(differences) > 1:
             what += f", and {format_count(len(differences) - 1, 'more difference')}"
-        yield StatusFinding(WARNING, HOSTS, what, format_playbook(facts, "site", "--check", "--diff"), names)
+        yield Finding(WARNING, what, format_playbook(facts, "site", "--check", "--diff"), names, category=HOSTS)
 
 
 def build_notes(facts: ClusterFacts) -> Iterator[dict[str, str]]:
@@ -222,21 +219,21 @@ def build_notes(facts: ClusterFacts) -> Iterator[dict[str, str]]:
         yield {"category": HOSTS, "what": what}
 
 
-def check_fitness(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_fitness(facts: ClusterFacts) -> Iterator[Finding]:
     """Report full disks, wrong clocks and pending reboots."""
     observed = {name: host for name, host in facts.hosts.items() if not host.problem}
     nearly_full = tuple(name for name, host in observed.items() if host.free < _fitness.LOW_DISK_BYTES)
     if nearly_full:
         what = f"less than 1 GiB is free on a disk of {show_hosts(nearly_full)}"
-        yield StatusFinding(WARNING, HOSTS, what, format_ssh(facts, nearly_full, "df -h"), nearly_full)
+        yield Finding(WARNING, what, format_ssh(facts, nearly_full, "df -h"), nearly_full, category=HOSTS)
 
     max_skew = {name: facts.topology["hosts"][name]["requirements"]["clock_skew"] for name in observed}
     skewed = tuple(name for name, host in observed.items() if abs(host.clock_skew) > max_skew[name])
     if skewed:
         what = f"the clock is wrong on {show_hosts(skewed)}"
-        yield StatusFinding(WARNING, HOSTS, what, format_ssh(facts, skewed, "timedatectl"), skewed)
+        yield Finding(WARNING, what, format_ssh(facts, skewed, "timedatectl"), skewed, category=HOSTS)
 
     pending_reboots = group_hosts((host.reboot, name) for name, host in observed.items() if host.reboot)
     for reasons, names in pending_reboots.items():
         what = f"a reboot is pending on {show_hosts(names)}: {'; '.join(reasons)}"
-        yield StatusFinding(WARNING, HOSTS, what, format_playbook(facts, "reboot"), names)
+        yield Finding(WARNING, what, format_playbook(facts, "reboot"), names, category=HOSTS)

@@ -7,19 +7,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import WARNING, Finding, show_hosts
 from ....module_utils._symptoms import _model as _symptoms_model
 from ....module_utils._symptoms._model import Symptom
 from . import _symptoms
 from ._model import ClusterFacts
-from ._terms import ADMISSION, API, ETCD, WARNING, StatusFinding, format_ssh
+from ._terms import ADMISSION, API, ETCD, format_ssh
 
 SLOW_SYNC_SECONDS = 0.1
 """Ten times what etcd recommends as a limit."""
 SHOW_LOAD = "vmstat 1 5"
 
 
-def check_latency(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_latency(facts: ClusterFacts) -> Iterator[Finding]:
     """Report a slow API. It still works, and a peak of load looks the same, so each finding is a warning."""
     symptoms = _symptoms.get_symptoms(facts, _symptoms_model.LATENCY)
     symptoms = [symptom for symptom in symptoms if not _is_explained(facts, symptom)]
@@ -29,10 +29,10 @@ def check_latency(facts: ClusterFacts) -> Iterator[StatusFinding]:
         if first.kind == _symptoms_model.SLOW_WEBHOOK:
             what = f"the API is slow: the webhook {names} {first.cause}"
             command = "kubectl describe mutatingwebhookconfigurations,validatingwebhookconfigurations"
-            yield StatusFinding(WARNING, ADMISSION, what, command)
+            yield Finding(WARNING, what, command, category=ADMISSION)
         elif first.kind == _symptoms_model.THROTTLED:
             what = f"the API throttles the clients of the FlowSchema {names}: {first.cause}"
-            yield StatusFinding(WARNING, API, what, _symptoms.format_kubectl(first))
+            yield Finding(WARNING, what, _symptoms.format_kubectl(first), category=API)
         elif first.kind == _symptoms_model.SLOW_ETCD:
             yield _report_etcd(facts, first)
         else:
@@ -47,7 +47,7 @@ def _is_explained(facts: ClusterFacts, symptom: Symptom) -> bool:
     return symptom.kind != _symptoms_model.THROTTLED and ETCD in facts.broken
 
 
-def _report_etcd(facts: ClusterFacts, symptom: Symptom) -> StatusFinding:
+def _report_etcd(facts: ClusterFacts, symptom: Symptom) -> Finding:
     what = f"the API is slow: etcd {symptom.cause}"
     syncs = {name: host.sync_seconds for name, host in facts.hosts.items() if host.sync_seconds > SLOW_SYNC_SECONDS}
     if syncs:
@@ -55,12 +55,12 @@ def _report_etcd(facts: ClusterFacts, symptom: Symptom) -> StatusFinding:
     else:
         what += ". No slow disk was measured, so its hosts may lack CPU, or their network may be slow"
     command = format_ssh(facts, syncs or facts.topology["etcd"], SHOW_LOAD)
-    return StatusFinding(WARNING, ETCD, what, command, tuple(syncs))
+    return Finding(WARNING, what, command, tuple(syncs), category=ETCD)
 
 
-def _report_servers(facts: ClusterFacts, group: Sequence[Symptom]) -> Iterator[StatusFinding]:
+def _report_servers(facts: ClusterFacts, group: Sequence[Symptom]) -> Iterator[Finding]:
     # The names come from a host, and get into a command.
     masters = tuple(symptom.subject for symptom in group if symptom.subject in facts.topology["masters"])
     if masters:
         what = f"the API is slow: the API server of {show_hosts(masters)} {group[0].cause}. It may lack CPU or memory"
-        yield StatusFinding(WARNING, API, what, format_ssh(facts, masters, SHOW_LOAD), masters)
+        yield Finding(WARNING, what, format_ssh(facts, masters, SHOW_LOAD), masters, category=API)

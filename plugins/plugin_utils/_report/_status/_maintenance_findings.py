@@ -11,29 +11,30 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator
 
+from ....module_utils._problem import ERROR, WARNING, Finding
 from ....module_utils._timestamp import parse_api_time
 from ..._common._facts._cluster_topology import get_maintenance
 from ..._settings._hosts import _maintenance
 from ._control_plane import describe_fault_tolerance
 from ._model import ClusterFacts
-from ._terms import BROKEN, ETCD, HOSTS, WARNING, StatusFinding, format_playbook
+from ._terms import ETCD, HOSTS, format_playbook
 
 
-def check_maintenance(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_maintenance(facts: ClusterFacts) -> Iterator[Finding]:
     for name, since in get_maintenance(facts.topology).items():
         what = _maintenance.describe(name, since)
         option = _maintenance.format_return_option(shlex.quote(name))
         command = format_playbook(facts, "maintenance", option)
         if _is_needed_for_quorum(facts, name):
             what += ", but it must stay on: another etcd member is down, and without both etcd has no quorum"
-            yield StatusFinding(BROKEN, ETCD, what, command, (name,), since=parse_api_time(since))
+            yield Finding(ERROR, what, command, (name,), category=ETCD, since=parse_api_time(since))
             continue
         if any(member.name == name and not member.healthy for member in facts.etcd.members):
             what += describe_fault_tolerance(facts)
         node = facts.api.nodes.get(name)
         if node and node.ready and not node.cordoned:
             what += ", but its node takes pods. Take it out again before you switch it off, or bring it back"
-        yield StatusFinding(WARNING, HOSTS, what, command, (name,), since=parse_api_time(since))
+        yield Finding(WARNING, what, command, (name,), category=HOSTS, since=parse_api_time(since))
 
 
 def _is_needed_for_quorum(facts: ClusterFacts, name: str) -> bool:

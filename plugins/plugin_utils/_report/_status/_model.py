@@ -15,8 +15,9 @@ from typing import Any
 
 from ....module_utils import _host_observation, _timestamp
 from ....module_utils._effects import Difference
+from ....module_utils._problem import Finding
 from ....module_utils._symptoms import _model as _symptoms_model
-from ..._action._contact_causes import ContactProblem
+from ..._action._contact_causes import ContactFailure
 from ..._common._facts._cluster_topology import Topology, get_maintenance
 from ..._state._pki import _rotation_repair
 from ..._state._witness import _categories
@@ -105,7 +106,7 @@ class HostState:
     login: str
     problem: str = ""
     unreachable: bool = False
-    contact: ContactProblem | None = None
+    contact: ContactFailure | None = None
     units: Mapping[str, str] = dataclasses.field(default_factory=dict)
     versions: Mapping[str, str] = dataclasses.field(default_factory=dict)
     certificates: tuple[CertificateExpiry, ...] = ()
@@ -356,7 +357,7 @@ class ClusterFacts:
     backup_has_keys: bool = False
     drill: DrillState = DrillState()
     timers: Timers = dataclasses.field(default_factory=Timers)
-    outdated: tuple[_categories.Finding, ...] = ()
+    outdated: tuple[Finding, ...] = ()
     unfinished: tuple[UnfinishedRun, ...] = ()
     pinned: Collection[tuple[str, str]] = ()
     settings: StatusSettings = dataclasses.field(default_factory=StatusSettings)
@@ -381,9 +382,9 @@ class ClusterFacts:
         packages = [package for package in self.topology["packages"] if package != "coredns" or self.settings.coredns]
         return {package: versions[package] for package in packages}
 
-    def is_outdated(self, kinds: Collection[_categories.Kind]) -> bool:
+    def is_outdated(self, categories: Collection[_categories.Category]) -> bool:
         """Whether the checkout of this control node is outdated in one of these ways."""
-        return any(finding.kind in kinds for finding in self.outdated)
+        return any(finding.category in categories for finding in self.outdated)
 
     @property
     def is_locked_out(self) -> bool:
@@ -391,7 +392,7 @@ class ClusterFacts:
 
         That says nothing about their health.
         """
-        return not self.api.is_ready and self.is_outdated([_categories.Kind.OTHER_AUTHORITIES])
+        return not self.api.is_ready and self.is_outdated([_categories.Category.OTHER_AUTHORITIES])
 
 
 def find_newest_snapshot_time(names: Iterable[Any]) -> float:

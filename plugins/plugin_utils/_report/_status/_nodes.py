@@ -11,12 +11,12 @@ from collections.abc import Collection, Iterator
 
 from ....module_utils._names import to_node_name
 from ....module_utils._pools._model import POOL
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts
 from ....module_utils._symptoms import _model as _symptoms_model
 from ..._common._facts._cluster_topology import get_maintenance
 from . import _symptoms, _unfinished_runs
 from ._model import ClusterFacts
-from ._terms import API, BROKEN, NETWORK, NODES, WARNING, StatusFinding, conjugate_be, format_ssh, group_hosts
+from ._terms import API, NETWORK, NODES, conjugate_be, format_ssh, group_hosts
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane"
 EFFECTS = {
@@ -27,7 +27,7 @@ EFFECTS = {
 }
 
 
-def check_ready(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_ready(facts: ClusterFacts) -> Iterator[Finding]:
     """Report nodes that are NotReady or have not registered."""
     nodes = facts.api.nodes
     if not nodes:
@@ -37,15 +37,15 @@ def check_ready(facts: ClusterFacts) -> Iterator[StatusFinding]:
     for reason, names in group_hosts(not_ready).items():
         what = f"{show_hosts(names)} {conjugate_be(names)} not ready: {reason}"
         since = min(nodes[name].since for name in names)
-        yield StatusFinding(BROKEN, NODES, what, _format_describe_command(min(names)), names, since=since)
+        yield Finding(ERROR, what, _format_describe_command(min(names)), names, category=NODES, since=since)
     installed = [name for name in facts.topology["nodes"] if name in facts.hosts and facts.hosts[name].units]
     missing = tuple(name for name in installed if name not in nodes and name not in reported)
     if missing:
         what = f"{show_hosts(missing)} {conjugate_be(missing)} not registered as a node"
-        yield StatusFinding(BROKEN, NODES, what, format_ssh(facts, missing, "systemctl status kubelet"), missing)
+        yield Finding(ERROR, what, format_ssh(facts, missing, "systemctl status kubelet"), missing, category=NODES)
 
 
-def check_conditions(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_conditions(facts: ClusterFacts) -> Iterator[Finding]:
     """Report bad node conditions, such as DiskPressure."""
     symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.CONDITIONS)
     for group in _symptoms.group_symptoms(symptoms, key=lambda symptom: symptom.subject):
@@ -55,10 +55,10 @@ def check_conditions(facts: ClusterFacts) -> Iterator[StatusFinding]:
         effect = EFFECTS.get(first.subject, "")
         what = f"{show_hosts(names)} {verb} {_symptoms.format_subjects(group)} ({first.cause}){effect}"
         command = _format_describe_command(first.node)
-        yield StatusFinding(_symptoms.get_state(first), NODES, what, command, names, since=first.since)
+        yield Finding(_symptoms.get_severity(first), what, command, names, category=NODES, since=first.since)
 
 
-def check_shortages(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_shortages(facts: ClusterFacts) -> Iterator[Finding]:
     """Report nodes that lack room for the files or the connections of pods."""
     unwritable = []
     for name, host in facts.hosts.items():
@@ -67,7 +67,7 @@ def check_shortages(facts: ClusterFacts) -> Iterator[StatusFinding]:
     for (error, directories), names in group_hosts(unwritable).items():
         what = f"no pod can start on {show_hosts(names)}, because nothing can be written to {', '.join(directories)}: {error}"
         command = format_ssh(facts, names, "df -h --output=target,avail,iavail")
-        yield StatusFinding(BROKEN, NODES, what, command, names)
+        yield Finding(ERROR, what, command, names, category=NODES)
 
     full = tuple(name for name, host in facts.hosts.items() if host.has_full_conntrack_table)
     if full:
@@ -75,10 +75,10 @@ def check_shortages(facts: ClusterFacts) -> Iterator[StatusFinding]:
             f"the conntrack table of {show_hosts(full)} is full, so the kernel drops new connections. "
             "Find the client that opens so many, or raise conntrack.min in workers_kube_proxy_config"
         )
-        yield StatusFinding(BROKEN, NETWORK, what, format_ssh(facts, full, "sudo conntrack --stats"), full)
+        yield Finding(ERROR, what, format_ssh(facts, full, "sudo conntrack --stats"), full, category=NETWORK)
 
 
-def check_kubelets(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_kubelets(facts: ClusterFacts) -> Iterator[Finding]:
     """Report Ready nodes whose kubelet an API server does not reach. Nodes that miss the same masters share a finding."""
     broken_masters = facts.get_broken_hosts(API)
     symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.KUBELETS)
@@ -94,7 +94,7 @@ def check_kubelets(facts: ClusterFacts) -> Iterator[StatusFinding]:
             if _symptoms_model.SILENT in cause:
                 what += ". A firewall may block it"
             command = f"kubectl get --raw=/api/v1/nodes/{to_node_name(min(names))}/proxy/healthz"
-            yield StatusFinding(BROKEN, NODES, what, command, names)
+            yield Finding(ERROR, what, command, names, category=NODES)
 
 
 def _format_describe_command(name: str) -> str:
@@ -111,7 +111,7 @@ def _list_unplanned_taints(facts: ClusterFacts, name: str) -> list[str]:
     return [key for key in node.taints if key not in keys]
 
 
-def check_schedulable(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_schedulable(facts: ClusterFacts) -> Iterator[Finding]:
     """Report nodes that take no new pods. That is a warning, unless no other node takes the pods of applications."""
     workers = [
         name
@@ -124,7 +124,7 @@ def check_schedulable(facts: ClusterFacts) -> Iterator[StatusFinding]:
     findings = [*_check_cordons(facts, blocking), *_check_cloud_taints(facts), *_check_other_taints(facts, blocking)]
     for finding in findings:
         if blocking.intersection(finding.hosts):
-            yield dataclasses.replace(finding, state=BROKEN, what=f"{finding.what}, and no other node takes new pods")
+            yield dataclasses.replace(finding, severity=ERROR, what=f"{finding.what}, and no other node takes new pods")
         else:
             yield finding
 
@@ -134,7 +134,7 @@ def _takes_pods(facts: ClusterFacts, name: str) -> bool:
     return node.ready and not node.cordoned and not _list_unplanned_taints(facts, name)
 
 
-def _check_cordons(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[StatusFinding]:
+def _check_cordons(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[Finding]:
     out = get_maintenance(facts.topology)
     cordoned = tuple(name for name, node in facts.api.nodes.items() if node.cordoned and name not in out)
     if cordoned:
@@ -144,17 +144,17 @@ def _check_cordons(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[S
         if facts.unfinished and facts.api.nodes[most_urgent].cordoned_by_run:
             what += f", and {facts.unfinished[-1].playbook} has not finished"
             command = _unfinished_runs.format_command(facts, facts.unfinished[-1])
-        yield StatusFinding(WARNING, NODES, what, command, cordoned)
+        yield Finding(WARNING, what, command, cordoned, category=NODES)
 
 
-def _check_cloud_taints(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def _check_cloud_taints(facts: ClusterFacts) -> Iterator[Finding]:
     waiting = tuple(name for name, node in facts.api.nodes.items() if node.waits_for_cloud)
     if waiting:
         what = f"the cloud controller manager has not initialized {show_hosts(waiting)}, so no pods start there"
-        yield StatusFinding(WARNING, NODES, what, "kubectl --namespace=kube-system get pods", waiting)
+        yield Finding(WARNING, what, "kubectl --namespace=kube-system get pods", waiting, category=NODES)
 
 
-def _check_other_taints(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[StatusFinding]:
+def _check_other_taints(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[Finding]:
     """Report stale taints of Kubernetes. Those of users and other software count only on the nodes in C(blocking)."""
     symptoms = _symptoms.get_symptoms(facts, _symptoms_model.TAINTS)
     stale = {(symptom.node, symptom.subject): symptom.cause for symptom in symptoms}
@@ -170,18 +170,18 @@ def _check_other_taints(facts: ClusterFacts, blocking: Collection[str]) -> Itera
         what = f"the taint {key} keeps pods off {show_hosts(names)}"
         if why_stale:
             what += f", although {why_stale}"
-        yield StatusFinding(WARNING, NODES, what, f"kubectl taint node {to_node_name(min(names))} {key}-", names)
+        yield Finding(WARNING, what, f"kubectl taint node {to_node_name(min(names))} {key}-", names, category=NODES)
 
 
-def check_pools(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_pools(facts: ClusterFacts) -> Iterator[Finding]:
     """Report the problems of pool agents, and pools that are full."""
     nodes = facts.api.nodes
     problems = group_hosts((node.problem, name) for name, node in nodes.items() if node.pool and node.problem)
     for problem, names in problems.items():
         what = f"the agent of {show_hosts(names)} reports: {problem}"
-        yield StatusFinding(WARNING, NODES, what, f"kubectl describe node {min(names)}", names)
+        yield Finding(WARNING, what, f"kubectl describe node {min(names)}", names, category=NODES)
     for pool, settings in facts.topology["pools"].items():
         size = sum(node.pool == pool for node in nodes.values())
         if 0 < settings["maximum"] <= size:
             what = f"the pool {pool} has its maximum of {settings['maximum']} nodes, so no machine can join"
-            yield StatusFinding(WARNING, NODES, what, f"kubectl get nodes --selector={POOL}={pool}")
+            yield Finding(WARNING, what, f"kubectl get nodes --selector={POOL}={pool}", category=NODES)

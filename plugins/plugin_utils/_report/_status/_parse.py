@@ -211,7 +211,7 @@ def _add_pod_network(
         confined=bool(network["confined"]),
         # It becomes part of a command.
         drop_policy=network["drop_policy"] if network.get("drop_policy") in IPTABLES_VARIANTS else "",
-        obstacles=tuple(_problem.strip_unprintable(obstacle.text) for obstacle in obstacles),
+        obstacles=tuple(_problem.strip_unprintable(obstacle.what) for obstacle in obstacles),
     )
 
 

@@ -13,57 +13,47 @@ from ....module_utils import _effects
 from ....module_utils._effects import Difference
 from ....module_utils._etcd._client import ETCD_ARGUMENTS
 from ....module_utils._node_network._model import SUBNET_FILE, build_lease_key
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts
 from ..._common._facts import _cluster_topology
 from ..._observe._preflight import _network_policies
 from ..._settings._network import _ports
 from ._model import ClusterFacts, VxlanTunnel
-from ._terms import (
-    BROKEN,
-    NETWORK,
-    NODES,
-    WARNING,
-    StatusFinding,
-    format_playbook,
-    format_ssh,
-    group_hosts,
-    group_hosts_by,
-)
+from ._terms import NETWORK, NODES, format_playbook, format_ssh, group_hosts, group_hosts_by
 
 MAX_PARTITIONS = 10
 NEARLY_FULL_SHARE = 0.8
 
 EFFECTS = {
     _effects.HARMLESS: (WARNING, "the pod network of {} differs from its settings"),
-    _effects.CUT_OFF: (BROKEN, "pods on {} are cut off"),
+    _effects.CUT_OFF: (ERROR, "pods on {} are cut off"),
     _effects.FEWER_ADDRESSES: (WARNING, "fewer pods can start on {}"),
-    _effects.NO_FREE_ADDRESS: (BROKEN, "no pod can start on {}"),
-    _effects.NO_NEW_PODS: (BROKEN, "new pods cannot start on {}"),
-    _effects.LOST_PACKETS: (BROKEN, "pods on {} may lose large packets"),
+    _effects.NO_FREE_ADDRESS: (ERROR, "no pod can start on {}"),
+    _effects.NO_NEW_PODS: (ERROR, "new pods cannot start on {}"),
+    _effects.LOST_PACKETS: (ERROR, "pods on {} may lose large packets"),
     _effects.OPEN_LOOPBACK: (WARNING, "pods on {} may reach local ports of their node"),
-    _effects.NO_HOST_PORTS: (BROKEN, "hostPorts do not work on {}"),
-    _effects.NO_SERVICES: (BROKEN, "Services do not work on {}"),
-    _effects.NO_OTHER_NETWORKS: (BROKEN, "pods on {} may not reach other networks"),
+    _effects.NO_HOST_PORTS: (ERROR, "hostPorts do not work on {}"),
+    _effects.NO_SERVICES: (ERROR, "Services do not work on {}"),
+    _effects.NO_OTHER_NETWORKS: (ERROR, "pods on {} may not reach other networks"),
 }
-"""The state and the words for each effect that a difference has on the pods of a node."""
+"""The severity and the words for each effect that a difference has on the pods of a node."""
 
 
-def build_drift_finding(facts: ClusterFacts, difference: Difference, names: tuple[str, ...]) -> StatusFinding:
+def build_drift_finding(facts: ClusterFacts, difference: Difference, names: tuple[str, ...]) -> Finding:
     """Return the finding for a difference that some nodes report in their pod network."""
-    state, effect = EFFECTS.get(difference.effect, EFFECTS[_effects.CUT_OFF])
+    severity, effect = EFFECTS.get(difference.effect, EFFECTS[_effects.CUT_OFF])
     has_unregistered_node = bool(facts.api.nodes) and any(name not in facts.api.nodes for name in names)
-    also = (NODES,) if state == BROKEN and has_unregistered_node else ()
+    also = (NODES,) if severity == ERROR and has_unregistered_node else ()
     what = f"{effect.format(show_hosts(names))}: {difference.text}"
-    return StatusFinding(state, NETWORK, what, format_playbook(facts, "site"), names, also=also)
+    return Finding(severity, what, format_playbook(facts, "site"), names, category=NETWORK, also=also)
 
 
-def check_pod_interfaces(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_pod_interfaces(facts: ClusterFacts) -> Iterator[Finding]:
     """Report the differences that the playbook site repairs without a restart."""
     for difference, names in group_hosts_by(facts, lambda host: host.repairs).items():
         yield build_drift_finding(facts, difference, names)
 
 
-def check_duplicates(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_duplicates(facts: ClusterFacts) -> Iterator[Finding]:
     """Report nodes that share a subnet or the MAC address of their tunnel."""
     reported = facts.get_broken_hosts(NETWORK)
     subnets: list[tuple[str, str]] = []
@@ -78,11 +68,11 @@ def check_duplicates(facts: ClusterFacts) -> Iterator[StatusFinding]:
     for subnet, names in group_hosts(subnets).items():
         if len(names) > 1:
             what = f"{show_hosts(names)} have the same subnet {subnet}, so other nodes reach the pods of only one"
-            yield StatusFinding(BROKEN, NETWORK, what, _format_new_subnet_command(facts, max(names)), names)
+            yield Finding(ERROR, what, _format_new_subnet_command(facts, max(names)), names, category=NETWORK)
     for mac, names in group_hosts(macs).items():
         if len(names) > 1:
             what = f"the tunnels of {show_hosts(names)} have the same MAC address {mac}, as cloned machines may get from udev"
-            yield StatusFinding(BROKEN, NETWORK, what, _format_new_mac_command(facts, min(names)), names)
+            yield Finding(ERROR, what, _format_new_mac_command(facts, min(names)), names, category=NETWORK)
 
 
 def _format_new_subnet_command(facts: ClusterFacts, name: str) -> str:
@@ -121,7 +111,7 @@ def _format_new_mac_command(facts: ClusterFacts, name: str) -> str:
     return f"{set_mac} && {format_playbook(facts, 'site')}"
 
 
-def check_connectivity(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_connectivity(facts: ClusterFacts) -> Iterator[Finding]:
     """Report nodes whose pods do not reach those of other nodes."""
     reported = facts.get_broken_hosts(NETWORK)
     node_by_subnet = {host.subnet: name for name, host in facts.hosts.items() if host.subnet and name not in reported}
@@ -134,16 +124,16 @@ def check_connectivity(facts: ClusterFacts) -> Iterator[StatusFinding]:
         if program:
             cause = f"the chain FORWARD of {program} has the policy DROP, which the command iptables does not show"
             command = format_ssh(facts, names, f"sudo {program} --policy FORWARD ACCEPT")
-            yield StatusFinding(BROKEN, NETWORK, f"{what}: {cause}", command, names)
+            yield Finding(ERROR, f"{what}: {cause}", command, names, category=NETWORK)
         else:
             cause = "a firewall may drop forwarded packets, or a network policy forbids it"
             # Only a warning, because a network policy may be meant to do this.
-            yield StatusFinding(WARNING, NETWORK, f"{what}: {cause}", smoke_test, names)
+            yield Finding(WARNING, f"{what}: {cause}", smoke_test, names, category=NETWORK)
     for obstacle, names in group_hosts_by(facts, lambda host: host.obstacles).items():
-        yield StatusFinding(WARNING, NETWORK, f"{show_hosts(names)}: {obstacle}", smoke_test, names)
+        yield Finding(WARNING, f"{show_hosts(names)}: {obstacle}", smoke_test, names, category=NETWORK)
 
 
-def _check_partitions(facts: ClusterFacts, node_by_subnet: Mapping[str, str]) -> Iterator[StatusFinding]:
+def _check_partitions(facts: ClusterFacts, node_by_subnet: Mapping[str, str]) -> Iterator[Finding]:
     """Report each failed connection once, at the node that has more of them."""
     unreachable = _find_unreachable_peers(facts, node_by_subnet)
     worst_first = sorted(unreachable, key=lambda name: (-len(unreachable[name]), name))
@@ -153,7 +143,7 @@ def _check_partitions(facts: ClusterFacts, node_by_subnet: Mapping[str, str]) ->
         explanations = [(_explain_partition(facts, name, peer, node_by_subnet.values()), peer) for peer in peers]
         for (cause, command), names in group_hosts(explanations).items():
             what = f"pods on {name} do not reach those on {show_hosts(names)}: {cause}"
-            yield StatusFinding(BROKEN, NETWORK, what, command, (name,))
+            yield Finding(ERROR, what, command, (name,), category=NETWORK)
         blamed.add(name)
 
 
@@ -209,7 +199,7 @@ def _find_stale_entry(
     return ""
 
 
-def check_policies(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_policies(facts: ClusterFacts) -> Iterator[Finding]:
     """Report NetworkPolicies that nothing enforces."""
     policy_names: set[str] = set()
     for name in facts.topology["masters"]:
@@ -218,10 +208,10 @@ def check_policies(facts: ClusterFacts) -> Iterator[StatusFinding]:
     what = _network_policies.describe_unenforced(facts.topology, sorted(policy_names))
     if what:
         command = format_playbook(facts, "site", "--check", "-e cluster_network_policy=enforce")
-        yield StatusFinding(WARNING, NETWORK, what, command)
+        yield Finding(WARNING, what, command, category=NETWORK)
 
 
-def check_capacity(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_capacity(facts: ClusterFacts) -> Iterator[Finding]:
     """Warn before the pod network runs out of subnets for new nodes."""
     capacity = _cluster_topology.count_room_for_nodes(facts.topology, facts.api.pod_subnets)
     node_count = len(facts.api.nodes)
@@ -229,4 +219,4 @@ def check_capacity(facts: ClusterFacts) -> Iterator[StatusFinding]:
         network = facts.topology["networks"]["pods"]
         what = f"{node_count} nodes use the pod network {network}, which has room for {capacity} and cannot grow"
         command = "kubectl get nodes --output=custom-columns=NAME:.metadata.name,SUBNET:.spec.podCIDR"
-        yield StatusFinding(WARNING, NETWORK, what, command)
+        yield Finding(WARNING, what, command, category=NETWORK)

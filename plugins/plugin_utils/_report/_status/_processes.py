@@ -8,42 +8,44 @@ from __future__ import annotations
 import shlex
 from collections.abc import Iterator
 
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import WARNING, Finding, show_hosts
 from ..._observe import _outdated_pods
 from ._model import ClusterFacts
-from ._terms import HOSTS, NODES, WARNING, StatusFinding, format_playbook, format_ssh, group_hosts_by
+from ._terms import HOSTS, NODES, format_playbook, format_ssh, group_hosts_by
 
 
-def check_overrides(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_overrides(facts: ClusterFacts) -> Iterator[Finding]:
     """Report drop-ins, files and processes that override the definition of a component."""
     for (component, override), names in group_hosts_by(facts, lambda host: host.overrides).items():
         command = format_ssh(facts, names, f"systemctl status {component}")
-        yield StatusFinding(WARNING, HOSTS, f"{show_hosts(names)}: {override}", command, names)
+        yield Finding(WARNING, f"{show_hosts(names)}: {override}", command, names, category=HOSTS)
 
 
-def check_processes(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_processes(facts: ClusterFacts) -> Iterator[Finding]:
     """Report processes whose binary, flags or environment differ from their unit."""
     for (component, deviation), names in group_hosts_by(facts, lambda host: host.deviations).items():
         what = f"{component} on {show_hosts(names)} needs a restart: {deviation}"
-        yield StatusFinding(WARNING, HOSTS, what, format_playbook(facts, "site"), names)
+        yield Finding(WARNING, what, format_playbook(facts, "site"), names, category=HOSTS)
 
 
-def check_apparmor(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_apparmor(facts: ClusterFacts) -> Iterator[Finding]:
     names = tuple(name for name, host in facts.hosts.items() if host.denies_signals)
     if names:
         what = f"AppArmor denies signals within containers on {show_hosts(names)}, see docs/hosts.md#apparmor"
         reboot = format_playbook(facts, "reboot", "-e reboot_all=true", "--limit", shlex.quote(",".join(names)))
-        yield StatusFinding(WARNING, NODES, what, f"{format_playbook(facts, 'site')} && {reboot}", names)
+        yield Finding(WARNING, what, f"{format_playbook(facts, 'site')} && {reboot}", names, category=NODES)
 
 
-def check_outdated_pods(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_outdated_pods(facts: ClusterFacts) -> Iterator[Finding]:
     """Report pods that still use a former container runtime or former network settings."""
     host_reasons = {name: host.outdated_pods for name, host in facts.hosts.items()}
     for what, names in _outdated_pods.describe(host_reasons):
-        yield StatusFinding(WARNING, NODES, what, format_playbook(facts, "site", _outdated_pods.DRAIN_OPTION), names)
+        yield Finding(WARNING, what, format_playbook(facts, "site", _outdated_pods.DRAIN_OPTION), names, category=NODES)
     pool_reasons = {
         name: {node.outdated_pods: ()} for name, node in facts.api.nodes.items() if node.pool and node.outdated_pods
     }
     for what, names in _outdated_pods.describe(pool_reasons):
         drain = f"kubectl drain {min(names)} --ignore-daemonsets --delete-emptydir-data"
-        yield StatusFinding(WARNING, NODES, f"{what}. Replace these machines, or drain and reboot them", drain, names)
+        yield Finding(
+            WARNING, f"{what}. Replace these machines, or drain and reboot them", drain, names, category=NODES
+        )

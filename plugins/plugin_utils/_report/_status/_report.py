@@ -9,6 +9,7 @@ import datetime
 from collections.abc import Iterable
 
 from ....module_utils._etcd._snapshot_plan import UPLOAD_UNIT
+from ....module_utils._problem import Finding
 from . import (
     _backups,
     _certificates,
@@ -24,7 +25,7 @@ from . import (
 )
 from ._model import ClusterFacts
 from ._report_types import CertificateEntry, DrillEntry, EtcdEntry, FindingEntry, HostEntry, StatusReport
-from ._terms import BROKEN, HEALTHY, WARNING, StatusFinding
+from ._terms import BROKEN, HEALTHY, WARNING, get_state
 
 FORMAT = 1
 """Version of the structure. It changes only if a key is changed or removed."""
@@ -94,25 +95,25 @@ def _format_timestamp(seconds: float) -> str | None:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
-def _build_finding_entry(finding: StatusFinding) -> FindingEntry:
+def _build_finding_entry(finding: Finding) -> FindingEntry:
     return {
-        "check": finding.check,
-        "state": finding.state,
+        "check": finding.name,
+        "state": get_state(finding),
         "category": finding.category,
         "also": list(finding.also),
         "what": finding.what,
         "hosts": list(finding.hosts),
         "since": _format_timestamp(finding.since),
-        "command": finding.command,
+        "command": finding.remedy,
     }
 
 
-def _build_host_entries(facts: ClusterFacts, findings: Iterable[StatusFinding]) -> list[HostEntry]:
+def _build_host_entries(facts: ClusterFacts, findings: Iterable[Finding]) -> list[HostEntry]:
     """List the hosts of the cluster. The state of a host is that of its worst finding."""
     states: dict[str, str] = {}
     for finding in findings:
         for name in finding.hosts:
-            states[name] = max(states.get(name, HEALTHY), finding.state, key=SEVERITY_ORDER.index)
+            states[name] = max(states.get(name, HEALTHY), get_state(finding), key=SEVERITY_ORDER.index)
     return [
         {
             "name": name,

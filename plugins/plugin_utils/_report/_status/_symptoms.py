@@ -10,10 +10,11 @@ import itertools
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 
 from ....module_utils import _problem
+from ....module_utils._problem import ERROR, WARNING, Finding, Severity
 from ....module_utils._symptoms import _model as _symptoms_model
 from ....module_utils._symptoms._model import Symptom
 from ._model import ClusterFacts
-from ._terms import ADDONS, ADMISSION, API, BACKUPS, BROKEN, DNS, NETWORK, NODES, WARNING, WORKLOADS, StatusFinding
+from ._terms import ADDONS, ADMISSION, API, BACKUPS, DNS, NETWORK, NODES, WORKLOADS
 
 PROBE_TOPICS = {
     _symptoms_model.CONDITIONS: (NODES, "conditions of nodes"),
@@ -54,8 +55,8 @@ def get_unexplained_symptoms(facts: ClusterFacts, probe: str) -> list[Symptom]:
     return [symptom for symptom in get_symptoms(facts, probe) if symptom.node not in broken_nodes]
 
 
-def get_state(symptom: Symptom) -> str:
-    return BROKEN if symptom.is_serious else WARNING
+def get_severity(symptom: Symptom) -> Severity:
+    return ERROR if symptom.is_serious else WARNING
 
 
 def generalize_cause(symptom: Symptom) -> Hashable:
@@ -105,11 +106,11 @@ def format_kubectl(symptom: Symptom, verb: str = "describe") -> str:
     return " ".join(word for word in words if word)
 
 
-def check_probe_failures(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_probe_failures(facts: ClusterFacts) -> Iterator[Finding]:
     """Report the first probe whose request to the API has failed."""
     failures = [result.failure for result in facts.api.symptoms.values() if result.failure]
     if failures:
-        yield StatusFinding(WARNING, API, f"not readable: {failures[0]}", "kubectl get --raw='/readyz?verbose'")
+        yield Finding(WARNING, f"not readable: {failures[0]}", "kubectl get --raw='/readyz?verbose'", category=API)
 
 
 def list_unchecked(facts: ClusterFacts) -> Iterator[tuple[str, str]]:

@@ -1,15 +1,15 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: a finding of the playbook status, its states and categories, and helpers to write one."""
+"""Private to quorate.kubernetes: the states and categories of the playbook status, and helpers to write a finding."""
 
 from __future__ import annotations
 
-import dataclasses
 import shlex
 from collections.abc import Callable, Collection, Iterable
 from typing import TypeVar
 
+from ....module_utils._problem import ERROR, Finding
 from ._model import ClusterFacts, HostState
 
 # States
@@ -57,36 +57,8 @@ DAY = 86400.0
 Key = TypeVar("Key")
 
 
-@dataclasses.dataclass(frozen=True)
-class StatusFinding:
-    """A problem, with what to do next.
-
-    Attributes:
-        state: BROKEN or WARNING.
-        category: one of CATEGORIES.
-        what: what is wrong, and where.
-        command: a command that repairs it, or shows more about it.
-        hosts: the affected hosts.
-        since: when it began, in seconds since the epoch; 0 if unknown.
-        also: further categories with the same cause.
-        check: name of the check that has found it. Checks leave it empty.
-    """
-
-    state: str
-    category: str
-    what: str
-    command: str
-    hosts: tuple[str, ...] = ()
-    since: float = 0.0
-    also: tuple[str, ...] = ()
-    check: str = ""
-
-    def __post_init__(self) -> None:
-        """Refuse what the report would take for healthy, or leave out."""
-        if self.state not in (BROKEN, WARNING):
-            raise ValueError(f"The state of a finding is {BROKEN} or {WARNING}, not {self.state}: {self.what}")
-        if unknown := {self.category, *self.also}.difference(CATEGORIES):
-            raise ValueError(f"A finding has the unknown category {min(unknown)}: {self.what}")
+def get_state(finding: Finding) -> str:
+    return BROKEN if finding.severity is ERROR else WARNING
 
 
 def format_count(number: int, word: str) -> str:

@@ -9,13 +9,13 @@ import contextlib
 from collections.abc import Iterator
 
 from ....module_utils import _version
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import WARNING, Finding, show_hosts
 from ..._observe._preflight import _upgrade
 from ._model import ClusterFacts
-from ._terms import VERSIONS, WARNING, StatusFinding, format_playbook, group_hosts
+from ._terms import VERSIONS, format_playbook, group_hosts
 
 
-def check_versions(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_versions(facts: ClusterFacts) -> Iterator[Finding]:
     wanted = _upgrade.add_trial_versions(facts.topology["versions"], facts.topology)
     unsupported_packages = _version.find_unsupported(wanted)
     mismatches = []
@@ -33,10 +33,10 @@ def check_versions(facts: ClusterFacts) -> Iterator[StatusFinding]:
     # Suggest a preview, because the upgrade is a downgrade if the inventory was not updated after the last one.
     preview = format_playbook(facts, "upgrade", "--check")
     for what, names in group_hosts(mismatches).items():
-        yield StatusFinding(WARNING, VERSIONS, f"{what} (on {show_hosts(names)})", preview, names)
+        yield Finding(WARNING, f"{what} (on {show_hosts(names)})", preview, names, category=VERSIONS)
     for package, names in group_hosts(unsupported).items():
         what = f"{package} {wanted[package]} is not supported by this collection (on {show_hosts(names)})"
-        yield StatusFinding(WARNING, VERSIONS, what, format_playbook(facts, "smoke_test"), names)
+        yield Finding(WARNING, what, format_playbook(facts, "smoke_test"), names, category=VERSIONS)
 
 
 def _find_skew_violations(facts: ClusterFacts) -> Iterator[tuple[str, str]]:

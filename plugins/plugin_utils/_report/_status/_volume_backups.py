@@ -7,32 +7,33 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ....module_utils._problem import WARNING, Finding
 from ....module_utils._symptoms import _model as _symptoms_model
 from ....module_utils._symptoms._model import LAST_BACKUP, Symptom
 from . import _symptoms
 from ._model import ClusterFacts
-from ._terms import BACKUPS, DAY, WARNING, StatusFinding, format_days
+from ._terms import BACKUPS, DAY, format_days
 
 PAGE = "docs/volumes.md"
 
 
-def check_volume_backups(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_volume_backups(facts: ClusterFacts) -> Iterator[Finding]:
     for symptom in _symptoms.get_symptoms(facts, _symptoms_model.VOLUME_BACKUPS):
         if symptom.cause != LAST_BACKUP:
             what = f"{symptom.subject} {symptom.cause}"
-            yield StatusFinding(WARNING, BACKUPS, what, _suggest_inspection(symptom), since=symptom.since)
+            yield Finding(WARNING, what, _suggest_inspection(symptom), category=BACKUPS, since=symptom.since)
 
     claims = [claim for claim in _list_claims(facts) if claim.name]
     missing = [claim for claim in claims if not claim.since]
     if missing:
         what = f"Velero has no backup of the claim {_symptoms.format_subjects(missing)}"
-        yield StatusFinding(WARNING, BACKUPS, what, _suggest_backup(missing[0]))
+        yield Finding(WARNING, what, _suggest_backup(missing[0]), category=BACKUPS)
 
     old = [claim for claim in claims if claim.since and facts.now - claim.since > facts.settings.backup_days * DAY]
     if old:
         newest = max(claim.since for claim in old)
         what = f"Velero has not saved the claim {_symptoms.format_subjects(old)} for {format_days(facts.now - newest)}"
-        yield StatusFinding(WARNING, BACKUPS, what, _suggest_backup(old[0]))
+        yield Finding(WARNING, what, _suggest_backup(old[0]), category=BACKUPS)
 
 
 def build_notes(facts: ClusterFacts) -> Iterator[dict[str, str]]:

@@ -11,9 +11,10 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator
 
+from ....module_utils._problem import WARNING, Finding
 from ..._settings._versions._versions import make_sort_key
 from ._model import ClusterFacts
-from ._terms import VERSIONS, WARNING, StatusFinding, format_playbook
+from ._terms import VERSIONS, format_playbook
 
 
 @dataclasses.dataclass(frozen=True)
@@ -51,14 +52,14 @@ VULNERABILITIES = (
 )
 
 
-def check_vulnerabilities(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_vulnerabilities(facts: ClusterFacts) -> Iterator[Finding]:
     for package, version in facts.get_package_versions().items():
         target = facts.topology["upgrade_versions"][package]
         remaining = _list_advisories(package, target)
         fixed = [advisory for advisory in _list_advisories(package, version) if advisory not in remaining]
         if fixed:
             what = f"{package} {version} is vulnerable to {', '.join(fixed)}, and {target} has the fix"
-            yield StatusFinding(WARNING, VERSIONS, what, format_playbook(facts, "upgrade"))
+            yield Finding(WARNING, what, format_playbook(facts, "upgrade"), category=VERSIONS)
 
 
 def build_notes(facts: ClusterFacts) -> Iterator[str]:

@@ -7,15 +7,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils._problem import WARNING, Finding
 from ._model import ClusterFacts
-from ._terms import NODES, WARNING, StatusFinding, format_playbook
+from ._terms import NODES, format_playbook
 
 
-def check_workers(facts: ClusterFacts) -> Iterator[StatusFinding]:
+def check_workers(facts: ClusterFacts) -> Iterator[Finding]:
     """Report a cluster without workers. It is only a warning, because an autoscaler may have emptied the pools."""
     if facts.topology["workers"] or not facts.topology["pools"]:
         return
     nodes = facts.api.nodes
     if nodes and not any(node.pool for node in nodes.values()):
         what = "the inventory has no worker and no machine has joined a pool, so pods stay Pending"
-        yield StatusFinding(WARNING, NODES, what, format_playbook(facts, "user_data"))
+        yield Finding(WARNING, what, format_playbook(facts, "user_data"), category=NODES)

@@ -17,9 +17,9 @@ from ....module_utils._kubernetes import _flannel
 from ....module_utils._node_network._model import MIN_IPV6_MTU, NODE_SETTINGS, SUBNET_FILE
 from ....module_utils._node_network._tunnel_plan import OVERHEAD
 from ....module_utils._problem import Problem, show, show_hosts
-from .._model import KUBERNETES, Inventory
+from .._model import KUBERNETES, Inventory, ProblemTexts
 from . import _ports
-from ._network_plugin import Findings, NetworkPlugin, NodeSubnets, VariableSelector
+from ._network_plugin import NetworkPlugin, NodeSubnets, VariableSelector
 
 DUAL_STACK_BACKENDS = ("host-gw", "vxlan", "wireguard")
 
@@ -90,7 +90,7 @@ class Flannel(NetworkPlugin):
         backend = inventory.get_variable(host, "flannel_backend", {})
         return {_ports.VXLAN} if "Port" in backend or backend.get("Type", "vxlan") != "vxlan" else set()
 
-    def check_cluster(self, inventory: Inventory) -> Findings:
+    def check_cluster(self, inventory: Inventory) -> ProblemTexts:
         nodes_by_store: dict[str, list[str]] = {}
         for node in inventory.nodes:
             nodes_by_store.setdefault(str(inventory.get_option(node, "flannel_store")), []).append(node)
@@ -107,7 +107,7 @@ class Flannel(NetworkPlugin):
                 "Set flannel_mode only in group_vars/all.yml",
             )
 
-    def check_dual_stack(self, inventory: Inventory, node: str) -> Findings:
+    def check_dual_stack(self, inventory: Inventory, node: str) -> ProblemTexts:
         backend_config = inventory.get_variable(node, "flannel_backend", {})
         backend = backend_config.get("Type", "vxlan")
         if backend not in DUAL_STACK_BACKENDS:
@@ -129,7 +129,7 @@ class Flannel(NetworkPlugin):
                 f"Take {key} out of flannel_network",
             )
 
-    def check_pools(self, inventory: Inventory) -> Findings:
+    def check_pools(self, inventory: Inventory) -> ProblemTexts:
         if self.get_store(inventory) == "etcd":
             yield (
                 "flannel_store is etcd, but the nodes of pools get no certificate for etcd",
@@ -139,10 +139,10 @@ class Flannel(NetworkPlugin):
     def check_values(self, select_variables: VariableSelector, *, pods: str) -> Iterable[Problem]:
         for host, values in select_variables(self.common):
             leases = values["flannel_store"] == "etcd"
-            findings = _flannel.check_config(
+            problems = _flannel.check_config(
                 backend=values["flannel_backend"], further=values["flannel_network"], pods=pods, leases=leases
             )
-            for what, remedy in findings:
+            for what, remedy in problems:
                 yield Problem(what=what, remedy=remedy, hosts=(host,))
         for host, values in select_variables(("flannel_flags", "flannel_store")):
             if values["flannel_store"] == "etcd":

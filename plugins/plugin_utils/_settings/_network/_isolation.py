@@ -11,9 +11,8 @@ from collections.abc import Iterator, Mapping
 
 from ....module_utils._problem import Problem, show
 from ..._common._facts._cluster_topology import Api, Destination, Host, Isolation
-from .._model import Inventory
+from .._model import Inventory, ProblemTexts
 from . import _flannel_plugin, _ports
-from ._network_plugin import Findings
 
 VARIABLE = "cluster_isolation"
 ALLOWS = "cluster_isolation_allows"
@@ -107,7 +106,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
             yield Problem(hosts=(node,), what=f"{VARIABLE} {what}", remedy=f"{remedy}. {_WITHOUT_ISOLATION}")
 
 
-def _check_cluster(inventory: Inventory) -> Findings:
+def _check_cluster(inventory: Inventory) -> ProblemTexts:
     if inventory.get_setting("cluster_network") != "flannel":
         yield (
             "it needs flannel, because another CNI may send packets past the rules of the nodes",
@@ -120,7 +119,7 @@ def _check_cluster(inventory: Inventory) -> Findings:
         )
 
 
-def _check_node(inventory: Inventory, node: str) -> Findings:
+def _check_node(inventory: Inventory, node: str) -> ProblemTexts:
     options = _flannel_plugin.read_backend(inventory, node)
     if options.get("type", "vxlan") not in _TUNNELS or options.get("directrouting"):
         yield (

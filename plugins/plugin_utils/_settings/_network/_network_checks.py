@@ -18,9 +18,8 @@ from ....module_utils._names import (
 )
 from ....module_utils._problem import Effect, Problem, show, show_name
 from ..._common._formats._unit_arguments import format_scalar
-from .._model import NONE, Inventory
+from .._model import NONE, Inventory, ProblemTexts
 from ._network import PODS_IPV6, SERVICES_IPV6, get_plugin, list_network_addons
-from ._network_plugin import Findings
 
 EXAMPLE_NETWORKS = {PODS_IPV6: "fd00:10:244::/52", SERVICES_IPV6: "fd00:10:96::/112"}
 UNICAST = (ipaddress.IPv6Network("2000::/3"), ipaddress.IPv6Network("fc00::/7"))
@@ -42,12 +41,12 @@ FLAGS_WITH_BOTH_FAMILIES = {
 def find_problems(inventory: Inventory) -> Iterator[Problem]:
     """Yield all errors in these settings."""
     ipv6_settings = {name: inventory.get_setting(name) for name in (PODS_IPV6, SERVICES_IPV6)}
-    findings = list(_check_plugin_choice(inventory))
-    findings += get_plugin(inventory).check_cluster(inventory)
-    findings += _check_virtual_address(inventory)
+    problems = list(_check_plugin_choice(inventory))
+    problems += get_plugin(inventory).check_cluster(inventory)
+    problems += _check_virtual_address(inventory)
     if any(ipv6_settings.values()):
-        findings += _check_dual_stack(inventory, ipv6_settings)
-    for what, remedy in findings:
+        problems += _check_dual_stack(inventory, ipv6_settings)
+    for what, remedy in problems:
         yield Problem(place="all hosts", what=what, remedy=remedy)
     yield from _check_dual_stack_nodes(inventory, ipv6_settings)
     if inventory.is_new:
@@ -63,10 +62,10 @@ def _check_dual_stack_nodes(inventory: Inventory, ipv6_settings: Mapping[str, st
     plugin = get_plugin(inventory)
     owners: dict[ipaddress.IPv6Address, str] = {}
     for node in inventory.nodes:
-        findings = list(_check_node_address(inventory, node, networks=networks, owners=owners))
-        findings += _check_node_flags(inventory, node, services=networks.get(SERVICES_IPV6))
-        findings += plugin.check_dual_stack(inventory, node)
-        for what, remedy in findings:
+        problems = list(_check_node_address(inventory, node, networks=networks, owners=owners))
+        problems += _check_node_flags(inventory, node, services=networks.get(SERVICES_IPV6))
+        problems += plugin.check_dual_stack(inventory, node)
+        for what, remedy in problems:
             yield Problem(hosts=(node,), what=what, remedy=remedy)
 
 
@@ -107,7 +106,7 @@ def _find_unmanaged_ipv6(inventory: Inventory) -> Iterator[tuple[str, str]]:
                 yield node, f"{name} in {variable} has IPv6, but {PODS_IPV6} is not set"
 
 
-def _check_plugin_choice(inventory: Inventory) -> Findings:
+def _check_plugin_choice(inventory: Inventory) -> ProblemTexts:
     plugin = inventory.get_setting("cluster_network")
     if plugin == NONE:
         return
@@ -125,7 +124,7 @@ def _check_plugin_choice(inventory: Inventory) -> Findings:
         yield f"addons_extra.{show_name(name)}.network is true, but cluster_network is {plugin}", f"{remedy} this key"
 
 
-def _check_virtual_address(inventory: Inventory) -> Findings:
+def _check_virtual_address(inventory: Inventory) -> ProblemTexts:
     text = inventory.get_setting(VIRTUAL_ADDRESS)
     if not text:
         return
@@ -142,7 +141,7 @@ def _check_virtual_address(inventory: Inventory) -> Findings:
             yield f"{VIRTUAL_ADDRESS} {text} lies in {name}", remedy
 
 
-def _check_dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Findings:
+def _check_dual_stack(inventory: Inventory, given: Mapping[str, str]) -> ProblemTexts:
     for name, text in given.items():
         parsed = parse_ipv6_network(text)
         remedy = f"Set {name} to a network such as {EXAMPLE_NETWORKS[name]}"
@@ -173,7 +172,7 @@ def _check_dual_stack(inventory: Inventory, given: Mapping[str, str]) -> Finding
         )
 
 
-def _check_ipv6_capacity(inventory: Inventory, pods: ipaddress.IPv6Network) -> Findings:
+def _check_ipv6_capacity(inventory: Inventory, pods: ipaddress.IPv6Network) -> ProblemTexts:
     prefix = str(inventory.get_flags(inventory.masters[0], CONTROLLERS).get("node-cidr-mask-size-ipv6") or NODE_PREFIX)
     if not re.fullmatch(r"[0-9]{1,3}", prefix):
         return
@@ -198,7 +197,7 @@ def _check_node_address(
     *,
     networks: Mapping[str, ipaddress.IPv6Network],
     owners: dict[ipaddress.IPv6Address, str],
-) -> Findings:
+) -> ProblemTexts:
     """Check the IPv6 address of a node, and add it to C(owners), which has those of the nodes before it."""
     text = inventory.get_variable(node, "node_address_ipv6", "")
     remedy = "Set node_address_ipv6 to the address by which the other nodes reach this one, without a prefix"
@@ -221,7 +220,7 @@ def _check_node_address(
         yield "node_address_ipv6 is in none of node_firewall_networks", "Add the IPv6 network of the nodes there"
 
 
-def _check_node_flags(inventory: Inventory, node: str, *, services: ipaddress.IPv6Network | None) -> Findings:
+def _check_node_flags(inventory: Inventory, node: str, *, services: ipaddress.IPv6Network | None) -> ProblemTexts:
     for variable, name, values in _list_network_flags(inventory, node):
         given = parse_ipv6_network(values[-1]) if name == "service-cluster-ip-range" else None
         if not any(":" in value for value in values):

@@ -26,10 +26,7 @@ from typing import Any
 
 from ....module_utils._host_observation import CniConfiguration
 from ....module_utils._problem import Problem
-from .._model import Inventory
-
-Findings = Iterable[tuple[str, str]]
-"""What is wrong, and the remedy."""
+from .._model import Inventory, ProblemTexts
 
 VariableSelector = Callable[[Collection[str]], Iterable[tuple[str, Mapping[str, Any]]]]
 """Returns each host or pool that sets one of these variables, with the values of all of them."""
@@ -88,15 +85,15 @@ class NetworkPlugin:
         """Return its usual ports that a host does not need."""
         return set()
 
-    def check_cluster(self, inventory: Inventory) -> Findings:
+    def check_cluster(self, inventory: Inventory) -> ProblemTexts:
         """Report settings on which the nodes would have to agree."""
         return ()
 
-    def check_dual_stack(self, inventory: Inventory, node: str) -> Findings:
+    def check_dual_stack(self, inventory: Inventory, node: str) -> ProblemTexts:
         """Report settings of a node that do not work with IPv6."""
         return ()
 
-    def check_pools(self, inventory: Inventory) -> Findings:
+    def check_pools(self, inventory: Inventory) -> ProblemTexts:
         """Report settings that do not work with pools."""
         return ()
 

@@ -18,11 +18,10 @@ from ....module_utils._settings import merge
 from ..._common._formats._unit_arguments import format_flag_value
 from .. import _cluster_checks
 from .._hosts import _label_checks
-from .._model import KUBERNETES, Inventory
+from .._model import KUBERNETES, Inventory, ProblemTexts
 from .._network import _network
-from .._upstream._validation import Mistake
 from . import _ineffective_settings, _pasted_settings
-from ._host_settings import API_SERVER, CONTROLLERS, KUBELET, PROXY, SCHEDULER, Findings, HostSettings
+from ._host_settings import API_SERVER, CONTROLLERS, KUBELET, PROXY, SCHEDULER, HostSettings
 
 # What the roles set. A test compares these with them.
 ADMISSION_PLUGINS = ("NodeRestriction", "DenyServiceExternalIPs", "EventRateLimit")
@@ -78,20 +77,20 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
             role_prefixes.append("masters_")
         if name in members:
             role_prefixes.append("etcd_")
-        findings = list(_check_hidden_paths(host, tuple(role_prefixes)))
+        problems = list(_check_hidden_paths(host, tuple(role_prefixes)))
         if name in masters:
-            findings += _check_api_server(host)
-            findings += _check_authentication(host)
-            findings += _check_controllers(host)
-            findings += _check_lease_durations(host)
-            findings += _pasted_settings.check_master(host)
+            problems += _check_api_server(host)
+            problems += _check_authentication(host)
+            problems += _check_controllers(host)
+            problems += _check_lease_durations(host)
+            problems += _pasted_settings.check_master(host)
         if name in members:
-            findings += _pasted_settings.check_member(host)
+            problems += _pasted_settings.check_member(host)
         if name in nodes:
-            findings += _check_node_name(host)
-            findings += _check_node(host)
-            findings += _check_domain(host)
-        for what, remedy in findings:
+            problems += _check_node_name(host)
+            problems += _check_node(host)
+            problems += _check_domain(host)
+        for what, remedy in problems:
             yield Problem(hosts=(name,), what=what, remedy=remedy, effect=Effect.NO_START)
 
 
@@ -107,19 +106,19 @@ def find_warnings(inventory: Inventory) -> list[str]:
     return list(dict.fromkeys(messages))
 
 
-def check_pool(inventory: Inventory, variables: Mapping[str, Any]) -> Iterator[Mistake]:
+def check_pool(inventory: Inventory, variables: Mapping[str, Any]) -> Iterator[Problem]:
     """Run the checks of a worker for the machines of a pool, which have these variables."""
     name = "machine of a pool"
     with_machine = dataclasses.replace(inventory, variables={**inventory.variables, name: variables})
     machine = HostSettings(with_machine, name)
     for what, remedy in _check_node(machine):
-        yield Mistake(what, remedy, Effect.NO_START)
+        yield Problem(what, remedy, effect=Effect.NO_START)
     ineffective = _ineffective_settings.check_node(machine, subnets=_cluster_checks.compute_subnets(inventory))
     for what, remedy in (*ineffective, *_check_domain(machine), *_check_pool_provider_id(machine)):
-        yield Mistake(what, remedy, Effect.INEFFECTIVE)
+        yield Problem(what, remedy, effect=Effect.INEFFECTIVE)
 
 
-def _check_pool_provider_id(machine: HostSettings) -> Findings:
+def _check_pool_provider_id(machine: HostSettings) -> ProblemTexts:
     """Report a provider ID. kubelet sets it only in a Node that it creates, and the approver creates those of pools."""
     config = "workers_kubelet_config"
     provider_id = machine.get_flags(KUBELET).get("provider-id") or machine.get_config(config, "providerID")
@@ -131,7 +130,7 @@ def _check_pool_provider_id(machine: HostSettings) -> Findings:
         )
 
 
-def _check_hidden_paths(host: HostSettings, role_prefixes: tuple[str, ...]) -> Findings:
+def _check_hidden_paths(host: HostSettings, role_prefixes: tuple[str, ...]) -> ProblemTexts:
     """Report paths that a component cannot see from the sandbox of its systemd unit."""
     for variable, template in SANDBOXED.items():
         value = host.get_given(variable)
@@ -171,7 +170,9 @@ def _find_ipv4_network(networks: str) -> ipaddress.IPv4Network | None:
     return None
 
 
-def _check_health_endpoint(place: str, *, port: Any = None, expected_port: str = "", address: Any = None) -> Findings:
+def _check_health_endpoint(
+    place: str, *, port: Any = None, expected_port: str = "", address: Any = None
+) -> ProblemTexts:
     if port is not None and str(port) != expected_port:
         yield (
             f"{place} sets the port {show(port)}, but a run asks port {expected_port} whether the component is ready",
@@ -184,10 +185,10 @@ def _check_health_endpoint(place: str, *, port: Any = None, expected_port: str =
         )
 
 
-def _check_authentication(host: HostSettings) -> Findings:
+def _check_authentication(host: HostSettings) -> ProblemTexts:
     flags = host.get_flags(API_SERVER)
 
-    def check_conflict(pattern: str, role_flag: str, remedy: str) -> Findings:
+    def check_conflict(pattern: str, role_flag: str, remedy: str) -> ProblemTexts:
         names = sorted(name for name in flags if re.fullmatch(pattern, name))
         if names and host.keeps_flag(API_SERVER, role_flag):
             yield (
@@ -225,7 +226,7 @@ def _check_authentication(host: HostSettings) -> Findings:
     yield from check_conflict(r"service-account-signing-endpoint", "service-account-signing-key-file", "Remove it")
 
 
-def _check_api_server(host: HostSettings) -> Findings:
+def _check_api_server(host: HostSettings) -> ProblemTexts:
     flags = host.get_flags(API_SERVER)
     if flags.get("secure-port") not in (None, str(host.get_value("cluster_api_port"))):
         yield _describe_mismatch(host, API_SERVER, "secure-port", setting="cluster_api_port")
@@ -251,7 +252,7 @@ def _check_api_server(host: HostSettings) -> Findings:
         )
 
 
-def _check_controllers(host: HostSettings) -> Findings:
+def _check_controllers(host: HostSettings) -> ProblemTexts:
     flags = host.get_flags(CONTROLLERS)
     if _network.get_plugin(host.inventory).get_store(host.inventory) == KUBERNETES:
         given = _find_ipv4_network(flags.get("cluster-cidr", ""))
@@ -273,7 +274,7 @@ def _check_controllers(host: HostSettings) -> Findings:
         )
 
 
-def _check_lease_durations(host: HostSettings) -> Findings:
+def _check_lease_durations(host: HostSettings) -> ProblemTexts:
     for place, flags in _list_leader_elections(host):
         if flags["leader-elect"] in _go_flags.FALSE:
             continue
@@ -305,7 +306,7 @@ def _list_leader_elections(host: HostSettings) -> Iterator[tuple[str, dict[str, 
         )
 
 
-def _check_node_name(host: HostSettings) -> Findings:
+def _check_node_name(host: HostSettings) -> ProblemTexts:
     name = host.get_flags(KUBELET).get("hostname-override")
     if name and name.lower() != to_node_name(host.name):
         yield (
@@ -314,7 +315,7 @@ def _check_node_name(host: HostSettings) -> Findings:
         )
 
 
-def _check_node(host: HostSettings) -> Findings:
+def _check_node(host: HostSettings) -> ProblemTexts:
     yield from _pasted_settings.check_node(host)
     flags = host.get_flags(KUBELET)
     for label in filter(None, flags.get("node-labels", "").split(",")):
@@ -345,7 +346,7 @@ def _split_bind_address(text: str) -> tuple[str | None, str | None]:
     return address.strip("[]") or None, port
 
 
-def _check_domain(host: HostSettings) -> Findings:
+def _check_domain(host: HostSettings) -> ProblemTexts:
     config = "workers_kubelet_config"
     domain = host.get_flags(KUBELET).get("cluster-domain", host.get_config(config, "clusterDomain"))
     inventory = host.inventory

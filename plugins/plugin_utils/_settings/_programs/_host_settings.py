@@ -5,14 +5,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from ..._common._formats._unit_arguments import format_flag_value, format_scalar
 from .._model import Inventory
-
-Findings = Iterator[tuple[str, str]]
-"""What is wrong, and the remedy."""
 
 API_SERVER = "masters_api_server_flags"
 CONTROLLERS = "masters_controller_manager_flags"

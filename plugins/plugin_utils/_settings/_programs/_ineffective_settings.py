@@ -13,11 +13,11 @@ from typing import Any
 from ....module_utils._problem import Effect, Problem, show
 from ..._common._formats._unit_arguments import format_flag_value
 from .. import _cluster_checks
-from .._model import NONE, Inventory
+from .._model import NONE, Inventory, ProblemTexts
 from .._network._network_plugin import NodeSubnets
 from .._upstream import _apis, _text_formats
 from . import _partial_values, _pasted_settings
-from ._host_settings import API_SERVER, KUBELET, PROXY, SCHEDULER, Findings, HostSettings
+from ._host_settings import API_SERVER, KUBELET, PROXY, SCHEDULER, HostSettings
 
 # With a configuration file, kube-proxy reads only these flags.
 PROXY_READS = re.compile(r"config|hostname-override|v|vmodule|log.*|master|cleanup|init-only")
@@ -38,16 +38,16 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     subnets = _cluster_checks.compute_subnets(inventory)
     for name in inventory.hosts:
         host = HostSettings(inventory, name)
-        findings = list(_check_journald(host.get_given("node_journald_config") or {}))
+        problems = list(_check_journald(host.get_given("node_journald_config") or {}))
         if name in masters:
-            findings += _check_master(host)
+            problems += _check_master(host)
         if name in nodes:
-            findings += check_node(host, subnets=subnets)
-        for what, remedy in findings:
+            problems += check_node(host, subnets=subnets)
+        for what, remedy in problems:
             yield Problem(hosts=(name,), what=what, remedy=remedy, effect=Effect.INEFFECTIVE)
 
 
-def check_node(host: HostSettings, *, subnets: NodeSubnets | None) -> Findings:
+def check_node(host: HostSettings, *, subnets: NodeSubnets | None) -> ProblemTexts:
     """Check a host, or the machines of a pool."""
     ignored = [name for name in host.get_flags(PROXY) if not PROXY_READS.fullmatch(name)]
     yield from _check_ignored_flags(host, PROXY, names=ignored)
@@ -57,7 +57,7 @@ def check_node(host: HostSettings, *, subnets: NodeSubnets | None) -> Findings:
         yield from _check_max_pods(host, subnets)
 
 
-def _check_max_pods(host: HostSettings, subnets: NodeSubnets) -> Findings:
+def _check_max_pods(host: HostSettings, subnets: NodeSubnets) -> ProblemTexts:
     in_file = host.get_config("workers_kubelet_config", "maxPods") or ""
     max_pods = host.get_flags(KUBELET).get("max-pods", format_flag_value(in_file))
     addresses = 2 ** (32 - subnets.prefix) - RESERVED_ADDRESSES
@@ -68,7 +68,7 @@ def _check_max_pods(host: HostSettings, subnets: NodeSubnets) -> Findings:
         )
 
 
-def _check_master(host: HostSettings) -> Findings:
+def _check_master(host: HostSettings) -> ProblemTexts:
     ignored = [name for name in host.get_flags(SCHEDULER) if SCHEDULER_IGNORES.fullmatch(name)]
     yield from _check_ignored_flags(host, SCHEDULER, names=ignored)
     yield from _check_admission_plugins(host)
@@ -78,7 +78,7 @@ def _check_master(host: HostSettings) -> Findings:
         yield from _check_amounts(variable, host.get_given(variable) or {})
 
 
-def _check_ignored_flags(host: HostSettings, variable: str, *, names: Iterable[str]) -> Findings:
+def _check_ignored_flags(host: HostSettings, variable: str, *, names: Iterable[str]) -> ProblemTexts:
     if not host.keeps_flag(variable, "config"):
         return
     for name in names:
@@ -88,7 +88,7 @@ def _check_ignored_flags(host: HostSettings, variable: str, *, names: Iterable[s
         )
 
 
-def _check_admission_plugins(host: HostSettings) -> Findings:
+def _check_admission_plugins(host: HostSettings) -> ProblemTexts:
     if "enable-admission-plugins" not in host.inventory.get_flags(host.name, API_SERVER):
         return
     enabled = host.get_flags(API_SERVER).get("enable-admission-plugins", "").split(",")
@@ -99,7 +99,7 @@ def _check_admission_plugins(host: HostSettings) -> Findings:
         )
 
 
-def _check_token_keys(flags: Mapping[str, str]) -> Findings:
+def _check_token_keys(flags: Mapping[str, str]) -> ProblemTexts:
     files = flags.get("service-account-key-file")
     signs_with_own_key = "service-account-signing-key-file" in flags
     if files and not signs_with_own_key and TOKEN_KEYS not in files.split(","):
@@ -109,7 +109,7 @@ def _check_token_keys(flags: Mapping[str, str]) -> Findings:
         )
 
 
-def _check_encrypted_resources(resources: Iterable[str]) -> Findings:
+def _check_encrypted_resources(resources: Iterable[str]) -> ProblemTexts:
     """Report names that Kubernetes does not have. Those of other groups may be custom resources."""
     for resource in resources:
         known = _apis.list_resources()
@@ -125,7 +125,7 @@ def _check_encrypted_resources(resources: Iterable[str]) -> Findings:
         )
 
 
-def _check_amounts(variable: str, resources: Mapping[str, Any]) -> Findings:
+def _check_amounts(variable: str, resources: Mapping[str, Any]) -> ProblemTexts:
     for section in ("requests", "limits"):
         for name, amount in resources.get(section, {}).items():
             if _text_formats.is_fraction_of_byte(name, str(amount)):
@@ -133,7 +133,7 @@ def _check_amounts(variable: str, resources: Mapping[str, Any]) -> Findings:
                 yield what, "For mebibytes, write Mi"
 
 
-def _check_journald(settings: Mapping[str, Any]) -> Findings:
+def _check_journald(settings: Mapping[str, Any]) -> ProblemTexts:
     for name, value in settings.items():
         if name.endswith(("Use", "Free", "Size")) and SIZE_OF_OTHER_PROGRAM.fullmatch(str(value)):
             yield f"journald ignores {name} in node_journald_config, because of its unit", "Write it like 500M or 2G"

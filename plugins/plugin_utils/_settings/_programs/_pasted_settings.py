@@ -13,7 +13,8 @@ from typing import Any
 
 from ....module_utils._names import parse_ipv4_address, parse_ipv4_network, to_node_name
 from ....module_utils._problem import show
-from ._host_settings import API_SERVER, CONTROLLERS, KUBELET, SCHEDULER, Findings, HostSettings
+from .._model import ProblemTexts
+from ._host_settings import API_SERVER, CONTROLLERS, KUBELET, SCHEDULER, HostSettings
 
 KUBELET_CONFIG = "workers_kubelet_config"
 PROXY_CONFIG = "workers_kube_proxy_config"
@@ -36,7 +37,7 @@ KUBELET_PATHS = ("authentication.x509.clientCAFile", "containerRuntimeEndpoint",
 ETCD_BOOTSTRAP_FLAGS = ("initial-cluster", "initial-cluster-state", "initial-cluster-token")
 
 
-def check_master(host: HostSettings) -> Findings:
+def check_master(host: HostSettings) -> ProblemTexts:
     for variable in (API_SERVER, CONTROLLERS, SCHEDULER):
         yield from _check_flag_paths(host, variable)
     yield from _check_kubeconfig(host, "masters_scheduler_config", component="kube-scheduler")
@@ -46,7 +47,7 @@ def check_master(host: HostSettings) -> Findings:
             yield _report(f"etcd-servers in {API_SERVER} has {address}, which is not a member of etcd")
 
 
-def check_member(host: HostSettings) -> Findings:
+def check_member(host: HostSettings) -> ProblemTexts:
     yield from _check_flag_paths(host, "etcd_flags")
     flags = host.get_flags("etcd_flags")
     for name in ETCD_BOOTSTRAP_FLAGS:
@@ -56,7 +57,7 @@ def check_member(host: HostSettings) -> Findings:
         yield _report(f"name in etcd_flags is {show(flags['name'])}, but a member is named after its host")
 
 
-def check_node(host: HostSettings) -> Findings:
+def check_node(host: HostSettings) -> ProblemTexts:
     yield from _check_flag_paths(host, KUBELET)
     for key in KUBELET_PATHS:
         yield from _check_path(f"{KUBELET_CONFIG}.{key}", host.get_config(KUBELET_CONFIG, *key.split(".")))
@@ -66,7 +67,7 @@ def check_node(host: HostSettings) -> Findings:
         yield _report(f"{PROXY_CONFIG}.hostnameOverride is {show(name)}, which is not the name of the node")
 
 
-def check_networks(host: HostSettings) -> Findings:
+def check_networks(host: HostSettings) -> ProblemTexts:
     """Report networks of another cluster. The components start with them, but Services do not work."""
     services = parse_ipv4_network(host.get_value("cluster_service_network"))
     servers = host.get_flags(KUBELET).get("cluster-dns") or host.get_config(KUBELET_CONFIG, "clusterDNS")
@@ -88,7 +89,7 @@ def _find_addresses(text: str) -> list[str]:
     return re.findall(r"\b\d{1,3}(?:\.\d{1,3}){3}\b", text)
 
 
-def _check_flag_paths(host: HostSettings, variable: str) -> Findings:
+def _check_flag_paths(host: HostSettings, variable: str) -> ProblemTexts:
     given = host.get_flags(variable)
     for name in sorted(given.keys() & host.inventory.role_flags.get(variable, frozenset())):
         # An API server may trust the keys of a former cluster beside its own.
@@ -96,12 +97,12 @@ def _check_flag_paths(host: HostSettings, variable: str) -> Findings:
             yield from _check_path(f"{name} in {variable}", given[name])
 
 
-def _check_path(place: str, value: Any) -> Findings:
+def _check_path(place: str, value: Any) -> ProblemTexts:
     if isinstance(value, str) and FOREIGN_PATH.search(value):
         yield _report(f"{place} is {show(value)}, a path of another installer that no run writes")
 
 
-def _check_kubeconfig(host: HostSettings, variable: str, *, component: str) -> Findings:
+def _check_kubeconfig(host: HostSettings, variable: str, *, component: str) -> ProblemTexts:
     path = host.get_config(variable, "clientConnection", "kubeconfig")
     if path is not None and path != f"/etc/kubernetes/{component}/kubeconfig":
         yield _report(f"{variable}.clientConnection.kubeconfig is {show(path)}, but no run writes or renews that file")

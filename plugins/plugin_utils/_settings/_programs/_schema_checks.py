@@ -15,7 +15,7 @@ from ..._common._formats._unit_arguments import format_flag_value
 from .._model import Inventory
 from .._network import _network
 from .._upstream import _config_files, _partial_settings, _schema
-from .._upstream._validation import Mistake, Validator
+from .._upstream._validation import Validator
 from .._versions import _trial, _version_checks
 from . import _flag_checks, _node_protection
 
@@ -69,23 +69,22 @@ def check(
     errors: list[Problem] = []
     warnings: list[Problem] = []
 
-    def report(mistakes: Iterator[Mistake], *, hosts: tuple[str, ...] = (), place: str = "") -> None:
-        for mistake in mistakes:
-            if mistake.effect and mistake.name not in dropped:
-                errors.append(Problem(mistake.what, mistake.remedy, hosts, place, mistake.effect))
-            else:
-                warnings.append(Problem(mistake.what, mistake.remedy, hosts, place))
+    def report(problems: Iterator[Problem], *, hosts: tuple[str, ...] = (), place: str = "") -> None:
+        for problem in problems:
+            is_error = problem.effect > Effect.DOUBTFUL and problem.name not in dropped
+            # The name is as the user has written it, and may contain a secret.
+            (errors if is_error else warnings).append(dataclasses.replace(problem, hosts=hosts, place=place, name=""))
 
     for program in programs:
         version = versions[program.package]
         for hosts in _group_hosts(program, inventory):
-            mistakes = _find_mistakes(
+            problems = _find_problems(
                 program, inventory.variables.get(hosts[0], {}), version=version, inventory=inventory
             )
-            report(mistakes, hosts=tuple(hosts))
+            report(problems, hosts=tuple(hosts))
         for pool, variables in pools.items():
-            mistakes = _find_mistakes(program, variables, version=version, inventory=inventory)
-            report(mistakes, place=f"pool {pool}")
+            problems = _find_problems(program, variables, version=version, inventory=inventory)
+            report(problems, place=f"pool {pool}")
     for pool, variables in pools.items():
         report(_flag_checks.check_pool(inventory, variables), place=f"pool {pool}")
     return errors, format_warnings(warnings, all_hosts=inventory.hosts)
@@ -107,13 +106,13 @@ def find_dropped_settings(inventory: Inventory, *, pools: Mapping[str, Mapping[s
         owners += [([], pool, variables) for pool, variables in pools.items()]
         for hosts, pool, variables in owners:
             before = {
-                mistake.name for mistake in _find_mistakes(program, variables, version=previous, inventory=inventory)
+                problem.name for problem in _find_problems(program, variables, version=previous, inventory=inventory)
             }
-            for mistake in _find_mistakes(program, variables, version=version, inventory=inventory):
-                if mistake.name and mistake.name not in before:
-                    is_error = mistake.effect is not None
+            for problem in _find_problems(program, variables, version=version, inventory=inventory):
+                if problem.name and problem.name not in before:
+                    is_error = problem.effect > Effect.DOUBTFUL
                     yield DroppedSetting(
-                        name=mistake.name, what=mistake.what, is_error=is_error, hosts=hosts, pool=pool
+                        name=problem.name, what=problem.what, is_error=is_error, hosts=hosts, pool=pool
                     )
 
 
@@ -156,21 +155,21 @@ def _group_hosts(program: _schema.Program, inventory: Inventory) -> list[list[st
     return list(groups.values())
 
 
-def _find_mistakes(
+def _find_problems(
     program: _schema.Program, variables: Mapping[str, Any], *, version: str, inventory: Inventory
-) -> Iterator[Mistake]:
-    for mistake in _validate(program, variables, version=version, inventory=inventory):
-        is_doubtful = mistake.name and _may_tolerate(program, variables, mistake.name)
-        yield dataclasses.replace(mistake, effect=None) if is_doubtful else mistake
+) -> Iterator[Problem]:
+    for problem in _validate(program, variables, version=version, inventory=inventory):
+        is_doubtful = problem.name and _may_tolerate(program, variables, problem.name)
+        yield dataclasses.replace(problem, effect=Effect.DOUBTFUL) if is_doubtful else problem
 
 
 def _validate(
     program: _schema.Program, variables: Mapping[str, Any], *, version: str, inventory: Inventory
-) -> Iterator[Mistake]:
+) -> Iterator[Problem]:
     flags = variables.get(program.flags_variable) or {}
     config = variables.get(program.config_variable) or {}
     if program.name == "kube-apiserver":
-        yield from _find_api_server_mistakes(program, variables, version=version)
+        yield from _find_api_server_problems(program, variables, version=version)
     if not flags and not config:
         return
     validator = Validator(program, schema=_schema.load(program.package, version), version=version)
@@ -193,9 +192,9 @@ def _validate(
         yield from _partial_settings.check_etcd(flags)
 
 
-def _find_api_server_mistakes(
+def _find_api_server_problems(
     program: _schema.Program, variables: Mapping[str, Any], *, version: str
-) -> Iterator[Mistake]:
+) -> Iterator[Problem]:
     """Check the settings of the API server that are not flags."""
     flags = variables.get(program.flags_variable) or {}
     for file, place, content in _list_api_server_files(variables, flags):
@@ -209,7 +208,7 @@ def _find_api_server_mistakes(
     is_configured = IMAGE_POLICY in (variables.get(ADMISSION) or {}) or "admission-control-config-file" in flags
     if IMAGE_POLICY in variables[PLUGINS] and not is_configured:
         what = f"{PLUGINS} has {IMAGE_POLICY}, but the API server does not start without its configuration"
-        yield Mistake(what, f"Add it to {ADMISSION}", Effect.NO_START)
+        yield Problem(what, f"Add it to {ADMISSION}", effect=Effect.NO_START)
 
 
 def _list_api_server_files(

@@ -6,16 +6,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any
 
-Findings = Iterator[tuple[str, str]]
-"""What is wrong, and the remedy."""
+from .._model import ProblemTexts
 
 ISSUER_URL = re.compile(r"(?i)https://[^/@?#]*(/[^?#]*)?[?#]?")
 
 
-def find_problems(config: Mapping[str, Any], *, place: str) -> Findings:
+def find_problems(config: Mapping[str, Any], *, place: str) -> ProblemTexts:
     """Yield why the API server does not start with a file. Values of the wrong type are left to the schema."""
     authenticators = config.get("jwt")
     urls = []
@@ -37,7 +36,7 @@ def _get_mapping(parent: Mapping[str, Any], key: str) -> Mapping[str, Any]:
     return value if isinstance(value, Mapping) else {}
 
 
-def _check_issuer(issuer: Mapping[str, Any], *, place: str) -> Findings:
+def _check_issuer(issuer: Mapping[str, Any], *, place: str) -> ProblemTexts:
     if not ISSUER_URL.fullmatch(str(issuer.get("url"))):
         yield f"{place}.url is not an HTTPS URL without a login and a query", "Write it like https://login.example.com"
     if issuer.get("discoveryURL") and str(issuer["discoveryURL"]).rstrip("/") == str(issuer.get("url")).rstrip("/"):
@@ -55,7 +54,7 @@ def _check_issuer(issuer: Mapping[str, Any], *, place: str) -> Findings:
         yield f"{place} has several audiences, but no audienceMatchPolicy", "Add audienceMatchPolicy: MatchAny"
 
 
-def _check_claim_mappings(mappings: Mapping[str, Any], *, place: str) -> Findings:
+def _check_claim_mappings(mappings: Mapping[str, Any], *, place: str) -> ProblemTexts:
     username = _get_mapping(mappings, "username")
     if not username.get("claim") and not username.get("expression"):
         yield f"{place} has no username", 'Add one, such as username: {claim: email, prefix: ""}'

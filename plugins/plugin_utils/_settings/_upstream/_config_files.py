@@ -13,6 +13,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from ....module_utils import _duration
+from .._model import ProblemTexts
 from . import _authentication_rules
 
 AUDIT_POLICY = "audit-policy"
@@ -20,8 +21,6 @@ AUTHENTICATION = "authentication"
 POD_SECURITY = "PodSecurity"
 EVENT_RATE_LIMIT = "EventRateLimit"
 
-Findings = Iterator[tuple[str, str]]
-"""What is wrong, and the remedy."""
 
 _AUDIT_LEVELS = ("Metadata", "None", "Request", "RequestResponse")
 _AUDIT_STAGES = ("RequestReceived", "ResponseStarted", "ResponseComplete", "Panic")
@@ -129,7 +128,7 @@ RANGES: Mapping[str, Mapping[str, tuple[int, int | None]]] = {
 """Likewise the smallest and the largest number."""
 
 
-def find_problems(file: str, config: Mapping[str, Any], *, place: str) -> Findings:
+def find_problems(file: str, config: Mapping[str, Any], *, place: str) -> ProblemTexts:
     """Yield why a program does not start with a file. Values of the wrong type are left to the schema."""
     for path, words in WORDS.get(file, {}).items():
         for word_place, word in _select(config, path.split("."), place=place):
@@ -167,7 +166,9 @@ def _select_mappings(config: Mapping[str, Any], path: str, *, place: str) -> lis
     return [(item_place, item) for item_place, item in selected if isinstance(item, Mapping)]
 
 
-def _check_ranges(ranges: Mapping[str, tuple[int, int | None]], config: Mapping[str, Any], *, place: str) -> Findings:
+def _check_ranges(
+    ranges: Mapping[str, tuple[int, int | None]], config: Mapping[str, Any], *, place: str
+) -> ProblemTexts:
     for path, (low, high) in ranges.items():
         for number_place, number in _select(config, path.split("."), place=place):
             if type(number) is int and (number < low or (high is not None and number > high)):
@@ -175,7 +176,7 @@ def _check_ranges(ranges: Mapping[str, tuple[int, int | None]], config: Mapping[
                 yield f"{number_place} is out of range", f"Write {allowed}"
 
 
-def _check_proxy(config: Mapping[str, Any], *, place: str) -> Findings:
+def _check_proxy(config: Mapping[str, Any], *, place: str) -> ProblemTexts:
     # kube-proxy checks only the section of its mode, and the collection may choose that.
     for section_place, section in _select_mappings(config, str(config.get("mode")), place=place):
         longest = _duration.parse_seconds(str(section.get("syncPeriod"))) or _PROXY_SYNC_SECONDS
@@ -186,7 +187,7 @@ def _check_proxy(config: Mapping[str, Any], *, place: str) -> Findings:
             yield f"{item_place} is an address, and not a network", "Add its prefix length, such as /32"
 
 
-def _check_scheduler(config: Mapping[str, Any], *, place: str) -> Findings:
+def _check_scheduler(config: Mapping[str, Any], *, place: str) -> ProblemTexts:
     names = [profile.get("schedulerName") for _place, profile in _select_mappings(config, "profiles.*", place=place)]
     if len(names) > 1 and (not all(names) or len(set(map(str, names))) < len(names)):
         yield f"{place}.profiles do not have a schedulerName of their own", "Name each, and one default-scheduler"
@@ -196,7 +197,7 @@ def _check_scheduler(config: Mapping[str, Any], *, place: str) -> Findings:
         yield f"{place}.podInitialBackoffSeconds is above podMaxBackoffSeconds", "Set both, with a larger maximum"
 
 
-def _check_audit_policy(policy: Mapping[str, Any], *, place: str) -> Findings:
+def _check_audit_policy(policy: Mapping[str, Any], *, place: str) -> ProblemTexts:
     # Unlike the other files, it is not merged over one of the collection.
     if not policy.get("apiVersion"):
         yield f"{place} has no apiVersion", "Add apiVersion: audit.k8s.io/v1"
@@ -209,7 +210,7 @@ def _check_audit_policy(policy: Mapping[str, Any], *, place: str) -> Findings:
             yield f"{rule_place} has nonResourceURLs beside resources or namespaces", "Make two rules of it"
 
 
-def _check_audit_targets(policy: Mapping[str, Any], *, place: str) -> Findings:
+def _check_audit_targets(policy: Mapping[str, Any], *, place: str) -> ProblemTexts:
     for url_place, url in _select(policy, ["rules", "*", "nonResourceURLs", "*"], place=place):
         if isinstance(url, str) and not re.fullmatch(r"\*|/[^*]*\*?", url):
             yield f"{url_place} is not a path", "Begin it with a slash, and use a star only at its end"
@@ -220,14 +221,14 @@ def _check_audit_targets(policy: Mapping[str, Any], *, place: str) -> Findings:
             yield f"{entry_place} has resourceNames without resources", "Name the resources too"
 
 
-def _check_security_versions(config: Mapping[str, Any], *, place: str) -> Findings:
+def _check_security_versions(config: Mapping[str, Any], *, place: str) -> ProblemTexts:
     for mode in _SECURITY_MODES:
         for version_place, version in _select(config, ["defaults", f"{mode}-version"], place=place):
             if version and isinstance(version, str) and not _SECURITY_VERSION.fullmatch(version):
                 yield f"{version_place} is not a version of Pod Security", "Write latest, or a minor version like v1.36"
 
 
-def _check_limits(config: Mapping[str, Any], *, place: str) -> Findings:
+def _check_limits(config: Mapping[str, Any], *, place: str) -> ProblemTexts:
     if "limits" in config and not config["limits"]:
         yield f"{place} has no limits", "Add one, or remove the key for the limit of the collection"
     for limit_place, limit in _select_mappings(config, "limits.*", place=place):

@@ -6,14 +6,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from ....module_utils import _duration, _go_flags
 from ..._common._formats._unit_arguments import format_flag_value
-
-Findings = Iterator[tuple[str, str]]
-"""What is wrong, and the remedy."""
+from .._model import ProblemTexts
 
 FLAGS = {
     "cgroupsPerQOS": "cgroups-per-qos",
@@ -34,7 +32,7 @@ CGROUPS = {"kube-reserved": "kubeReservedCgroup", "system-reserved": "systemRese
 DEFAULT_MINIMUM_IMAGE_AGE = "2m"
 
 
-def find_problems(flags: Mapping[str, Any], config: Mapping[str, Any]) -> Findings:
+def find_problems(flags: Mapping[str, Any], config: Mapping[str, Any]) -> ProblemTexts:
     """Yield why kubelet does not start. C(config) includes what the collection reserves."""
     values = {key: format_flag_value(value) for key, value in config.items() if value not in (None, [], {})}
     values.update({key: format_flag_value(flags[flag]) for key, flag in FLAGS.items() if flags.get(flag) is not None})
@@ -46,7 +44,7 @@ def find_problems(flags: Mapping[str, Any], config: Mapping[str, Any]) -> Findin
         yield "shutdownGracePeriodByPodPriority is set beside shutdownGracePeriod", "Keep one of them"
 
 
-def _check_enforcement(values: Mapping[str, str]) -> Findings:
+def _check_enforcement(values: Mapping[str, str]) -> ProblemTexts:
     enforced = [name for name in values.get("enforceNodeAllocatable", "").split(",") if name]
     if "none" in enforced and len(enforced) > 1:
         yield "enforceNodeAllocatable has none beside other items", "Keep either none or the others"
@@ -58,7 +56,7 @@ def _check_enforcement(values: Mapping[str, str]) -> Findings:
         yield "cgroupsPerQOS is false, but enforceNodeAllocatable has pods", "Write enforceNodeAllocatable: [none]"
 
 
-def _check_reservations(values: Mapping[str, str]) -> Findings:
+def _check_reservations(values: Mapping[str, str]) -> ProblemTexts:
     cpus = values.get("reservedSystemCPUs")
     for cgroup in CGROUPS.values():
         if cpus and values.get(cgroup):
@@ -73,7 +71,7 @@ def _check_reservations(values: Mapping[str, str]) -> Findings:
         )
 
 
-def _check_images(values: Mapping[str, str]) -> Findings:
+def _check_images(values: Mapping[str, str]) -> ProblemTexts:
     pulls = values.get("maxParallelImagePulls", "")
     if pulls.isdecimal() and int(pulls) > 1 and values.get("serializeImagePulls") in _go_flags.TRUE:
         yield "maxParallelImagePulls is above 1, but serializeImagePulls is true", "Set serializeImagePulls to false"

@@ -10,11 +10,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ....module_utils import _duration, _go_flags
-from ....module_utils._problem import Effect, show_name
+from ....module_utils._problem import Effect, Problem, show_name
 from ....module_utils._settings import merge
 from ..._common._formats._unit_arguments import format_flag_value
 from . import _kubelet_rules, _text_formats
-from ._validation import Mistake
 
 CONFIG = "workers_kubelet_config"
 FLAGS = "workers_kubelet_flags"
@@ -50,7 +49,7 @@ ETCD_GATES = ("CompactHashCheck", "InitialCorruptCheck")
 
 def check_kubelet(
     flags: Mapping[str, Any], config: Mapping[str, Any], *, protection: Mapping[str, Any], merges_eviction: bool
-) -> Iterator[Mistake]:
+) -> Iterator[Problem]:
     """Report settings that silently replace others, or with which the default of another one does not work.
 
     C(protection) are the reservations and grace periods that the collection adds.
@@ -62,11 +61,12 @@ def check_kubelet(
         if not flags.get(flag) or not isinstance(in_file.get(key), Mapping):
             continue
         if lost := _find_lost(in_file[key], flags[flag]):
-            yield Mistake(
+            yield Problem(
                 f"{flag} in {FLAGS} replaces all of {key}, and so turns off {lost}",
                 f"Name them in the flag too, or move its values to {key} in {CONFIG}",
-                # The user may mean to turn off a default, but not a value of the inventory.
-                Effect.INEFFECTIVE if _find_lost(merge({}, config).get(key) or (), flags[flag]) else None,
+                effect=Effect.INEFFECTIVE
+                if _find_lost(merge({}, config).get(key) or (), flags[flag])
+                else Effect.DOUBTFUL,
             )
     if not flags.get("eviction-hard"):
         yield from _check_thresholds(config, merges_eviction=merges_eviction)
@@ -74,68 +74,71 @@ def check_kubelet(
     yield from _check_soft_thresholds(flags, in_file)
     yield from _check_image_collection(flags, in_file)
     for what, remedy in _kubelet_rules.find_problems(flags, in_file):
-        yield Mistake(f"in {CONFIG}, {what}, so kubelet would not start", remedy, Effect.NO_START)
+        yield Problem(f"in {CONFIG}, {what}, so kubelet would not start", remedy, effect=Effect.NO_START)
 
 
-def check_etcd(flags: Mapping[str, Any]) -> Iterator[Mistake]:
+def check_etcd(flags: Mapping[str, Any]) -> Iterator[Problem]:
     """Report flags that replace the feature gates of the collection, or that contradict its ciphers."""
     if flags.get("tls-min-version") == "TLS1.3" and flags.get("cipher-suites", "of the collection"):
-        yield Mistake(
+        yield Problem(
             "etcd_flags allows only TLS 1.3, but etcd does not start with this and cipher-suites",
             "Add cipher-suites: null",
-            Effect.NO_START,
+            effect=Effect.NO_START,
         )
     gates = flags.get("feature-gates")
     if not gates or isinstance(gates, Mapping):
         return
     if lost := _find_lost(ETCD_GATES, gates):
-        yield Mistake(
+        yield Problem(
             f"feature-gates in etcd_flags replaces the gates of the collection, and so turns off {lost}",
             "Write a mapping, which is merged with them: {NAME: true}",
+            effect=Effect.DOUBTFUL,
         )
 
 
-def _check_thresholds(config: Mapping[str, Any], *, merges_eviction: bool) -> Iterator[Mistake]:
+def _check_thresholds(config: Mapping[str, Any], *, merges_eviction: bool) -> Iterator[Problem]:
     thresholds = config.get("evictionHard")
     if not isinstance(thresholds, Mapping) or config.get(MERGE) is False:
         return
     if config.get(MERGE, merges_eviction and bool(thresholds)):
         if kept := [name for name in DEFAULT_THRESHOLDS if name in thresholds and thresholds[name] is None]:
             what = f"evictionHard in {CONFIG} has null for {', '.join(kept)}, so kubelet uses its default"
-            yield Mistake(what, "To turn a threshold off, write 0%", Effect.INEFFECTIVE)
+            yield Problem(what, "To turn a threshold off, write 0%", effect=Effect.INEFFECTIVE)
     elif lost := [name for name in DEFAULT_THRESHOLDS if name not in thresholds]:
-        yield Mistake(
+        yield Problem(
             f"evictionHard in {CONFIG} turns off the thresholds that it does not name: {', '.join(lost)}",
             f"Add {MERGE}: true beside it, with which nodes may begin to evict pods. To keep them off, set it to false",
+            effect=Effect.DOUBTFUL,
         )
 
 
-def _check_grace_periods(config: Mapping[str, Any]) -> Iterator[Mistake]:
+def _check_grace_periods(config: Mapping[str, Any]) -> Iterator[Problem]:
     total = _duration.parse_seconds(str(config.get(GRACE_PERIOD)))
     critical = _duration.parse_seconds(str(config.get(CRITICAL_PERIOD)))
     if critical > total:
-        yield Mistake(
+        yield Problem(
             f"{CRITICAL_PERIOD} in {CONFIG} is longer than {GRACE_PERIOD}, so kubelet would not start",
             f"Set {GRACE_PERIOD} to the time for all pods, which includes that for critical ones",
-            Effect.NO_START,
+            effect=Effect.NO_START,
         )
     elif total and CRITICAL_PERIOD not in config:
         # A default would shorten the time of the other pods, and restart kubelet in running clusters.
-        yield Mistake(
+        yield Problem(
             f"{GRACE_PERIOD} in {CONFIG} leaves critical pods no time to stop",
             f"Add {CRITICAL_PERIOD} beside it, such as 10s. To keep it as it is, write 0s",
+            effect=Effect.DOUBTFUL,
         )
 
 
-def _check_soft_thresholds(flags: Mapping[str, Any], config: Mapping[str, Any]) -> Iterator[Mistake]:
+def _check_soft_thresholds(flags: Mapping[str, Any], config: Mapping[str, Any]) -> Iterator[Problem]:
     thresholds = _get_entries("eviction-soft", flags, config, separator="<")
     periods = _get_entries("eviction-soft-grace-period", flags, config, separator="=")
     signals = [name for name, amount in thresholds.items() if name not in periods and amount not in ("0%", "100%")]
     if signals:
-        yield Mistake(
+        yield Problem(
             f"the soft eviction threshold {', '.join(map(show_name, signals))} has no grace period, so kubelet would not start",
             f"Add it to evictionSoftGracePeriod in {CONFIG}, with a duration such as 1m30s",
-            Effect.NO_START,
+            effect=Effect.NO_START,
         )
 
 
@@ -149,14 +152,14 @@ def _get_entries(
     return entries if isinstance(entries, Mapping) else {}
 
 
-def _check_image_collection(flags: Mapping[str, Any], config: Mapping[str, Any]) -> Iterator[Mistake]:
+def _check_image_collection(flags: Mapping[str, Any], config: Mapping[str, Any]) -> Iterator[Problem]:
     low = format_flag_value(flags.get("image-gc-low-threshold", config.get("imageGCLowThresholdPercent", 80)))
     high = format_flag_value(flags.get("image-gc-high-threshold", config.get("imageGCHighThresholdPercent", 85)))
     if low.isdecimal() and high.isdecimal() and int(low) >= int(high):
-        yield Mistake(
+        yield Problem(
             f"imageGCLowThresholdPercent ({low}) is not below imageGCHighThresholdPercent ({high}), so kubelet would not start",
             f"Set both in {CONFIG}",
-            Effect.NO_START,
+            effect=Effect.NO_START,
         )
 
 

@@ -9,7 +9,6 @@ No message repeats a text, which may be a secret.
 
 from __future__ import annotations
 
-import dataclasses
 import difflib
 import json
 import re
@@ -17,27 +16,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ....module_utils import _go_flags
-from ....module_utils._problem import Effect, show_name
+from ....module_utils._problem import Effect, Problem, show_name
 from . import _config_files, _repeated_flags, _schema, _text_formats, _types
 
 # With an unknown key in another file, its program does not start.
 IGNORE_UNKNOWN_KEYS = ("kubelet", "kube-proxy", _config_files.AUDIT_POLICY, _config_files.EVENT_RATE_LIMIT)
 MIN_SIMILARITY = 0.8
-
-
-@dataclasses.dataclass(frozen=True)
-class Mistake:
-    """What is wrong with a setting.
-
-    Attributes:
-        effect: None for a warning, if the setting may be right.
-        name: the flag, gate or key, if the schema lacks or locks it.
-    """
-
-    what: str
-    remedy: str
-    effect: Effect | None = None
-    name: str = ""
 
 
 class Validator:
@@ -51,34 +35,38 @@ class Validator:
         self._file = file or program.name
         self._config = schema.configs.get(self._file, {})
 
-    def validate_flags(self, flags: Mapping[str, Any]) -> Iterator[Mistake]:
+    def validate_flags(self, flags: Mapping[str, Any]) -> Iterator[Problem]:
         for key, value in flags.items():
             written = str(key)
             name = written.replace("_", "-") if self._program.package == "kubernetes" else written
             place = f"{show_name(written.partition('=')[0])} in {self._program.flags_variable}"
             if name != written and name in self._flags:
-                yield Mistake(f"{place} has an underscore, but flags are merged by their exact names", f"Write {name}")
+                yield Problem(
+                    f"{place} has an underscore, but flags are merged by their exact names",
+                    f"Write {name}",
+                    effect=Effect.DOUBTFUL,
+                )
             texts = _repeated_flags.list_values(name, value)
             if len(texts) > 1 and not all(texts):
                 what = f"{place} has an empty item, as from an environment variable that is not set"
-                yield Mistake(what, "Give it a value, or take it out", Effect.NO_START)
+                yield Problem(what, "Give it a value, or take it out", effect=Effect.NO_START)
             for text in filter(None, texts):
                 yield from self._validate_flag(name, text, place=place)
 
-    def validate_config(self, config: Mapping[str, Any]) -> Iterator[Mistake]:
+    def validate_config(self, config: Mapping[str, Any]) -> Iterator[Problem]:
         variable = self._program.config_variable
         yield from self._validate_value(config, self._config, place=variable)
         for what, remedy in _config_files.find_problems(self._file, config, place=variable):
             # Another version may know more words.
-            effect = Effect.NO_START if self._schema.describes(self._version) else None
-            yield Mistake(f"{what}, so {self._title} would not start", remedy, effect)
+            effect = Effect.NO_START if self._schema.describes(self._version) else Effect.DOUBTFUL
+            yield Problem(f"{what}, so {self._title} would not start", remedy, effect=effect)
         gates = config.get("featureGates")
         if "featureGates" in self._config and isinstance(gates, Mapping):
             for name, value in gates.items():
                 if isinstance(value, bool):
                     yield from self._validate_gate(str(name), is_on=value, place=f"{variable}.featureGates")
 
-    def validate_admission_plugins(self, names: Iterable[str], *, place: str) -> Iterator[Mistake]:
+    def validate_admission_plugins(self, names: Iterable[str], *, place: str) -> Iterator[Problem]:
         known = self._schema.admission_plugins
         for name in names:
             if name and name not in known:
@@ -87,7 +75,7 @@ class Validator:
                 remedy = f"Did you mean {respelled}?" if respelled else ""
                 yield self._report_unknown(name, place=f"the plugin {show_name(name)} of {place}", remedy=remedy)
 
-    def _validate_flag(self, name: str, text: str, *, place: str) -> Iterator[Mistake]:
+    def _validate_flag(self, name: str, text: str, *, place: str) -> Iterator[Problem]:
         if name not in self._flags:
             # _etcd/_flags refuses it, and knows the successors of removed flags.
             if self._program.name != "etcd" or not self._schema.describes(self._version):
@@ -105,7 +93,7 @@ class Validator:
 
     def _validate_format(
         self, value: Any, text_format: _text_formats.Format, *, place: str, entry_place: str = "{place}.{name}"
-    ) -> Iterator[Mistake]:
+    ) -> Iterator[Problem]:
         """Check the texts of a setting. Another check reports the values that are no texts."""
         if not isinstance(text_format, Mapping):
             # An empty text means the default.
@@ -122,16 +110,16 @@ class Validator:
 
     def _validate_text(
         self, value: Any, text_format: _text_formats.TextFormat, *, place: str, resource: str = ""
-    ) -> Iterator[Mistake]:
+    ) -> Iterator[Problem]:
         if not isinstance(value, str):
             return
         if not text_format.accepts(value):
             yield self._report_type(place, text_format.description, remedy=f"Write it like {text_format.example}")
         elif text_format != _text_formats.DURATION and _text_formats.is_fraction_of_byte(resource, value):
             what = f"{place} ends with m, which means thousandths of a byte"
-            yield Mistake(what, "For mebibytes, write Mi", Effect.INEFFECTIVE)
+            yield Problem(what, "For mebibytes, write Mi", effect=Effect.INEFFECTIVE)
 
-    def _validate_gates_flag(self, text: str, *, place: str) -> Iterator[Mistake]:
+    def _validate_gates_flag(self, text: str, *, place: str) -> Iterator[Problem]:
         for item in filter(None, text.split(",")):
             name, _equals, value = item.partition("=")
             is_on = _go_flags.parse_bool(value.strip())
@@ -141,16 +129,21 @@ class Validator:
                 # The control plane accepts a component before the name, as in kube:NAME.
                 yield from self._validate_gate(name.rpartition(":")[2].strip(), is_on=is_on, place=place)
 
-    def _validate_gate(self, name: str, *, is_on: bool, place: str) -> Iterator[Mistake]:
+    def _validate_gate(self, name: str, *, is_on: bool, place: str) -> Iterator[Problem]:
         gates = self._schema.gates
         place = f"the gate {show_name(name)} of {place}"
         if name not in gates:
             yield self._report_unknown(name, place=place, remedy=_suggest(name, gates))
         elif gates[name] not in (None, is_on):
             what = f"{place} is locked to {json.dumps(gates[name])} in {self._title}, which does not start with it"
-            yield Mistake(what, "Remove it", Effect.NO_START if self._schema.describes(self._version) else None, name)
+            yield Problem(
+                what,
+                "Remove it",
+                effect=Effect.NO_START if self._schema.describes(self._version) else Effect.DOUBTFUL,
+                name=name,
+            )
 
-    def _validate_value(self, value: Any, expected: Any, *, place: str) -> Iterator[Mistake]:
+    def _validate_value(self, value: Any, expected: Any, *, place: str) -> Iterator[Problem]:
         if value is None:
             return
         if needed := _types.check_config(value, expected):
@@ -163,7 +156,7 @@ class Validator:
 
     def _validate_mapping(
         self, mapping: Mapping[Any, Any], fields: Mapping[str, Any], *, place: str
-    ) -> Iterator[Mistake]:
+    ) -> Iterator[Problem]:
         is_ignored = self._file in IGNORE_UNKNOWN_KEYS
         for key, value in mapping.items():
             key_place = f"{place}.{show_name(str(key))}"
@@ -180,17 +173,22 @@ class Validator:
     def _title(self) -> str:
         return f"{self._program.name} {self._schema.version}"
 
-    def _report_type(self, place: str, needed: str, *, remedy: str) -> Mistake:
-        return Mistake(f"{place} is not {needed}, so {self._program.name} would not start", remedy, Effect.NO_START)
+    def _report_type(self, place: str, needed: str, *, remedy: str) -> Problem:
+        return Problem(
+            f"{place} is not {needed}, so {self._program.name} would not start", remedy, effect=Effect.NO_START
+        )
 
-    def _report_unknown(self, name: str, *, place: str, remedy: str, is_ignored: bool = False) -> Mistake:
+    def _report_unknown(self, name: str, *, place: str, remedy: str, is_ignored: bool = False) -> Problem:
         if self._schema.describes(self._version):
             reaction = "ignores it" if is_ignored else "does not start with it"
             what = f"{place} is unknown to {self._title}, which {reaction}"
-            return Mistake(what, remedy or "Remove it", Effect.INEFFECTIVE if is_ignored else Effect.NO_START, name)
-        return Mistake(
+            return Problem(
+                what, remedy or "Remove it", effect=Effect.INEFFECTIVE if is_ignored else Effect.NO_START, name=name
+            )
+        return Problem(
             f"{place} is unknown to {self._title}, and the collection has no schema of {self._version}",
             remedy or "Check that this version knows it",
+            effect=Effect.DOUBTFUL,
             name=name,
         )
 

@@ -6,18 +6,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from typing import Any
 
 from ....module_utils import _duration
 from ....module_utils._problem import show
 from ..._common._formats._unit_arguments import format_flag_value
+from .._model import ProblemTexts
 from .._upstream import _text_formats
 from .._values import _empty_values
 from . import _expressions
-
-Findings = Iterator[tuple[str, str]]
-"""What is wrong, and the remedy."""
 
 CONFIGURATIONS = ("masters_scheduler_config", "workers_kubelet_config", "workers_kube_proxy_config")
 RESOURCES = re.compile(r"addons_\w+_resources")
@@ -50,7 +48,7 @@ def is_duration_flag(name: str) -> bool:
     return name not in NO_DURATIONS and DURATION_FLAG.fullmatch(name) is not None
 
 
-def find_problems(variable: str, value: Any) -> Findings:
+def find_problems(variable: str, value: Any) -> ProblemTexts:
     """Yield the errors in the value of a variable that has its type."""
     if variable.endswith("_flags"):
         yield from _check_flags(variable, value)
@@ -62,7 +60,7 @@ def find_problems(variable: str, value: Any) -> Findings:
         yield from _check_official(variable, value)
 
 
-def _check_flags(variable: str, flags: Mapping[str, Any]) -> Findings:
+def _check_flags(variable: str, flags: Mapping[str, Any]) -> ProblemTexts:
     for name, value in flags.items():
         place = f"{name} in {variable}"
         if value is None:
@@ -79,7 +77,7 @@ def _check_flags(variable: str, flags: Mapping[str, Any]) -> Findings:
             yield from _check_duration(place, format_flag_value(value))
 
 
-def _check_configuration(place: str, value: Any, *, is_duration: bool = False) -> Findings:
+def _check_configuration(place: str, value: Any, *, is_duration: bool = False) -> ProblemTexts:
     if isinstance(value, Mapping):
         for key, item in value.items():
             if key not in NO_DURATIONS:
@@ -92,7 +90,7 @@ def _check_configuration(place: str, value: Any, *, is_duration: bool = False) -
         yield from _check_duration(place, value)
 
 
-def _check_duration(place: str, value: Any) -> Findings:
+def _check_duration(place: str, value: Any) -> ProblemTexts:
     if not (isinstance(value, str) and _duration.PATTERN.fullmatch(re.sub(r"^[+-]", "", value))):
         text = format_flag_value(value)
         example = f"{text}s" if text.isdigit() else "1h30m"
@@ -102,7 +100,7 @@ def _check_duration(place: str, value: Any) -> Findings:
         )
 
 
-def _check_resources(variable: str, resources: Mapping[str, Any]) -> Findings:
+def _check_resources(variable: str, resources: Mapping[str, Any]) -> ProblemTexts:
     for section in ("requests", "limits"):
         for name, amount in resources.get(section, {}).items():
             if amount is not None and not _text_formats.QUANTITY.accepts(str(amount).strip()):
@@ -112,7 +110,7 @@ def _check_resources(variable: str, resources: Mapping[str, Any]) -> Findings:
                 )
 
 
-def _check_official(place: str, entries: Mapping[str, Any]) -> Findings:
+def _check_official(place: str, entries: Mapping[str, Any]) -> ProblemTexts:
     """Check that each C(official) is a boolean.
 
     Any value that Python takes for false turns the check of the official digest off.

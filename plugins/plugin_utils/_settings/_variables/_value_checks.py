@@ -94,29 +94,29 @@ def find_problems(
 
 
 def _make_problems(
-    host: str, findings: Iterable[tuple[str, str]], effect: Effect = Effect.UNUSABLE
+    host: str, problems: Iterable[tuple[str, str]], effect: Effect = Effect.UNUSABLE
 ) -> Iterator[Problem]:
-    for what, remedy in findings:
+    for what, remedy in problems:
         yield Problem(what=what, remedy=remedy, hosts=(host,), effect=effect)
 
 
 def _check_container_runtime(settings: InventorySettings, versions: Mapping[str, str]) -> Iterator[Problem]:
     for host, values in settings.select_variables(RUNTIME):
-        findings = _container_runtime.find_problems(
+        problems = _container_runtime.find_problems(
             values["container_runtime_name"],
             registries=values["container_runtime_registries"],
             proxy=values["container_runtime_proxy"],
             classes=values["container_runtime_classes"],
             imports_archives=_imports_archives(settings, host),
         )
-        yield from _make_problems(host, findings)
+        yield from _make_problems(host, problems)
     for host, values in settings.select_variables(("container_runtime_name",)):
-        findings = _container_runtime.find_version_problems(values["container_runtime_name"], versions)
-        yield from _make_problems(host, findings)
+        problems = _container_runtime.find_version_problems(values["container_runtime_name"], versions)
+        yield from _make_problems(host, problems)
     for host, values in settings.select_variables(("container_runtime_name", _containerd_rules.VARIABLE)):
         if values["container_runtime_name"] == _container_runtime.CONTAINERD:
-            findings = _containerd_rules.find_problems(values[_containerd_rules.VARIABLE])
-            yield from _make_problems(host, findings, Effect.INEFFECTIVE)
+            problems = _containerd_rules.find_problems(values[_containerd_rules.VARIABLE])
+            yield from _make_problems(host, problems, Effect.INEFFECTIVE)
 
 
 def _check_encryption(settings: InventorySettings) -> Iterator[Problem]:
@@ -149,21 +149,21 @@ def _check_artifact_source(settings: InventorySettings, *, installs: bool) -> It
     for host, values in settings.select_variables(ARTIFACTS):
         source = {name.partition("_")[2]: value for name, value in values.items()}
         directory = os.path.expanduser(os.path.expandvars(source["directory"]))
-        findings = _artifacts_plan.find_source_problems(
+        problems = _artifacts_plan.find_source_problems(
             source, is_folder=not installs or host in bundles or os.path.isdir(directory)
         )
-        yield from _make_problems(host, findings)
+        yield from _make_problems(host, problems)
 
 
 def _check_component_settings(settings: InventorySettings) -> Iterator[Problem]:
     # Hosts share the values of their groups, so each is checked once.
-    findings: dict[tuple[str, int], list[tuple[str, str]]] = {}
+    problems: dict[tuple[str, int], list[tuple[str, str]]] = {}
     for host, values in settings.values.items():
         for name, value in values.items():
             if isinstance(value, Mapping):
-                if (name, id(value)) not in findings:
-                    findings[name, id(value)] = list(_program_settings.find_problems(name, value))
-                yield from _make_problems(host, findings[name, id(value)], Effect.NO_START)
+                if (name, id(value)) not in problems:
+                    problems[name, id(value)] = list(_program_settings.find_problems(name, value))
+                yield from _make_problems(host, problems[name, id(value)], Effect.NO_START)
 
 
 def _imports_archives(settings: InventorySettings, host: str) -> bool:

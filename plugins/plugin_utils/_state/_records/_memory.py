@@ -14,10 +14,10 @@ import dataclasses
 import hmac
 from collections.abc import Iterator
 
+from ....module_utils._problem import ERROR, Finding
 from ..._common._run_files import _run_folder
 from .._pki import _authority, _rotation
 from .._witness import _host_report, _pki_summary
-from .._witness._categories import Finding, Kind
 from . import _applied, _document
 
 
@@ -122,7 +122,7 @@ def read() -> Memory:
     values["document"] = _document.Document(**values["document"])
     values["pki"] = _pki_summary.PkiSummary(**values["pki"])
     values["reports"] = [_host_report.from_dict(report) for report in values["reports"]]
-    values["findings"] = [Finding(Kind[kind], what, remedy) for kind, what, remedy in values["findings"]]
+    values["findings"] = [Finding(ERROR, **finding) for finding in values["findings"]]
     return Memory(**values)
 
 
@@ -136,5 +136,7 @@ def edit() -> Iterator[Memory]:
 
 def _write(memory: Memory) -> None:
     values = dataclasses.asdict(memory)
-    values["findings"] = [(finding.kind.name, finding.what, finding.remedy) for finding in memory.findings]
+    values["findings"] = [
+        {"what": finding.what, "remedy": finding.remedy, "category": finding.category} for finding in memory.findings
+    ]
     _run_folder.write("records", values)

@@ -9,27 +9,31 @@ import json
 from collections.abc import Iterable, Iterator
 
 from ....module_utils._adoption import _model
-from ._categories import Finding, Kind
+from ....module_utils._problem import ERROR, Finding
+from ._categories import Category
 
 HALF_ADOPTED = Finding(
-    Kind.HALF_ADOPTED,
+    ERROR,
     "The cluster is half adopted from kubeadm",
     "Run the playbook adopt to go on, or adopt_rollback to give it back. See docs/adopt.md",
+    category=Category.HALF_ADOPTED,
 )
 ON_TRIAL = Finding(
-    Kind.ON_TRIAL,
+    ERROR,
     "The cluster is adopted, but must stay as it is while it can be given back to kubeadm",
     "To keep it, run the playbooks backup, drill and adopt_finish. Until then, adopt applies changed settings. "
     "See docs/adopt.md",
+    category=Category.ON_TRIAL,
 )
 UNFINISHED = Finding(
-    Kind.UNFINISHED_ADOPTION,
+    ERROR,
     "The last step of the adoption was interrupted",
     "Run the playbook adopt_finish again",
+    category=Category.UNFINISHED_ADOPTION,
 )
 BY_STAGE = {_model.ADOPTED: ON_TRIAL, _model.FINISHING: UNFINISHED}
 EARLIEST_FIRST = (HALF_ADOPTED, *BY_STAGE.values())
-KINDS = frozenset(finding.kind for finding in EARLIEST_FIRST)
+CATEGORIES = frozenset(finding.category for finding in EARLIEST_FIRST)
 
 
 def check_adoption(records: Iterable[str]) -> Iterator[Finding]:

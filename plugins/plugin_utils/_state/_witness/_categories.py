@@ -5,12 +5,11 @@
 
 from __future__ import annotations
 
-import dataclasses
 import enum
 
 
-class Kind(enum.Enum):
-    """The category of a finding. The purpose of a run decides which kinds stop it."""
+class Category(enum.StrEnum):
+    """The category of a finding. The purpose of a run decides which categories stop it."""
 
     OTHER_AUTHORITIES = enum.auto()  # The hosts have certificates of CAs that pki does not know.
     MISSING_KEYS = enum.auto()
@@ -28,12 +27,3 @@ class Kind(enum.Enum):
     HALF_ADOPTED = enum.auto()
     ON_TRIAL = enum.auto()  # The cluster is adopted, and can still be given back to kubeadm.
     UNFINISHED_ADOPTION = enum.auto()
-
-
-@dataclasses.dataclass(frozen=True)
-class Finding:
-    """A difference, and what the user can do about it. Both texts are sentences without their last full stop."""
-
-    kind: Kind
-    what: str
-    remedy: str

@@ -12,10 +12,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ....module_utils._names import to_node_name
-from ....module_utils._problem import show_hosts, to_one_line
+from ....module_utils._problem import ERROR, Finding, show_hosts, to_one_line
 from ..._common._facts._cluster_topology import Topology
 from ..._settings._hosts import _replacement
-from ._categories import Finding, Kind
+from ._categories import Category
 from ._host_report import HostReport, Peer, PeerList
 
 UPDATE_INVENTORY = (
@@ -39,45 +39,45 @@ def check_peers(
     in_inventory = {to_node_name(host) for host in topology["hosts"]}
     # A user may give a worker the label of a master.
     real_masters = [master for master in masters if master.runs or master.name not in in_inventory]
-    by_kind = _group_by_kind([*members, *real_masters], in_inventory=in_inventory, lost=lost)
-    for kind, peers in by_kind.items():
+    by_category = _group_by_category([*members, *real_masters], in_inventory=in_inventory, lost=lost)
+    for category, peers in by_category.items():
         roles = []
         if any(to_node_name(master.name) in peers for master in masters):
             roles.append("masters")
         if any(to_node_name(member.name) in peers for member in members):
             roles.append("etcd members")
-        yield _describe_peers(kind, list(peers.values()), roles=" and ".join(roles), spares=topology["etcd_spares"])
+        yield _describe_peers(category, list(peers.values()), roles=" and ".join(roles), spares=topology["etcd_spares"])
 
 
-def _group_by_kind(
+def _group_by_category(
     peers: Sequence[Peer], *, in_inventory: Collection[str], lost: Collection[str]
-) -> dict[Kind, dict[str, Peer]]:
-    """Group peers by the kind of finding and by node name, so that a member that is a master too is named once."""
+) -> dict[Category, dict[str, Peer]]:
+    """Group peers by the category of finding and by node name, so that a member that is a master too is named once."""
     lost_nodes = {to_node_name(host) for host in lost}
-    by_kind: dict[Kind, dict[str, Peer]] = {}
+    by_category: dict[Category, dict[str, Peer]] = {}
     for peer in peers:
         name = to_node_name(peer.name)
         if name in lost_nodes and not peer.runs:
             continue
         if name in in_inventory:
-            kind = Kind.OTHER_KIND
+            category = Category.OTHER_KIND
         elif peer.runs:
-            kind = Kind.RUNNING_HOST
+            category = Category.RUNNING_HOST
         else:
-            kind = Kind.DEAD_HOST
-        group = by_kind.setdefault(kind, {})
+            category = Category.DEAD_HOST
+        group = by_category.setdefault(category, {})
         group.setdefault(name, peer)
-    return by_kind
+    return by_category
 
 
-def _describe_peers(kind: Kind, peers: Sequence[Peer], *, roles: str, spares: Collection[str]) -> Finding:
+def _describe_peers(category: Category, peers: Sequence[Peer], *, roles: str, spares: Collection[str]) -> Finding:
     names = ",".join(to_one_line(peer.name) for peer in peers)
     hosts = ", ".join(to_one_line(f"{peer.name} ({peer.address})") for peer in peers)
     remove = f"run the playbook remove with -e remove_hosts={names}"
-    if kind == Kind.RUNNING_HOST:
+    if category == Category.RUNNING_HOST:
         what = f"The inventory lacks {roles} that are running: {hosts}"
         remedy = f"{UPDATE_INVENTORY}. To shrink the cluster, {remove}"
-    elif kind == Kind.DEAD_HOST:
+    elif category == Category.DEAD_HOST:
         what = f"The inventory lacks {roles} that do not answer: {hosts}"
         remedy = (
             f"If they are lost for good, {remove}, or add -e cluster_lost_hosts={names} to this run. "
@@ -95,7 +95,7 @@ def _describe_peers(kind: Kind, peers: Sequence[Peer], *, roles: str, spares: Co
         remedy = (
             f"Put them into their groups again, or shrink the cluster with the playbook remove and -e {option}={names}"
         )
-    return Finding(kind, what, remedy)
+    return Finding(ERROR, what, remedy, category=category)
 
 
 def check_addresses(
@@ -114,10 +114,11 @@ def check_addresses(
         actual = running_at.get(to_node_name(host), expected)
         if expected and actual != expected:
             yield Finding(
-                Kind.RUNNING_HOST,
+                ERROR,
                 f"{host} cannot be reached, and has the address {expected} in the inventory, "
                 f"but it runs at {to_one_line(actual)}",
                 "Update the inventory",
+                category=Category.RUNNING_HOST,
             )
 
 
@@ -131,10 +132,10 @@ def check_awx_job(
     what = f"The inventory of this AWX job lacks the nodes {show_hosts(nodes)}"
     if is_slice:
         remedy = "Set Job Slicing to 1. To work on some hosts only, use a limit"
-        yield Finding(Kind.SLICE, f"{what}, and the job looks like a slice", remedy)
+        yield Finding(ERROR, f"{what}, and the job looks like a slice", remedy, category=Category.SLICE)
     else:
         remedy = "Enable them in AWX and use a limit, or take them out with the playbook remove"
-        yield Finding(Kind.ABSENT_WORKER, what, remedy)
+        yield Finding(ERROR, what, remedy, category=Category.ABSENT_WORKER)
 
 
 def check_nodes(topology: Topology, reports: Sequence[HostReport], *, lost: Collection[str]) -> Iterator[Finding]:
@@ -142,11 +143,12 @@ def check_nodes(topology: Topology, reports: Sequence[HostReport], *, lost: Coll
     nodes = _find_missing_nodes(topology, reports, gone=lost)
     if nodes:
         yield Finding(
-            Kind.RUNNING_HOST,
+            ERROR,
             f"The inventory lacks the nodes {show_hosts(nodes)}. "
             "They would get no new certificates, and would be cut off",
             f"{UPDATE_INVENTORY}. Remove nodes that are gone with the playbook remove, "
             "or name them in -e cluster_lost_hosts=NAME,NAME",
+            category=Category.RUNNING_HOST,
         )
 
 
@@ -163,9 +165,11 @@ def check_nodes_are_listed(topology: Topology, reports: Sequence[HostReport], *,
         "so the run cannot confirm that the inventory has all of them"
     )
     if is_slice:
-        yield Finding(Kind.SLICE, f"{what}. This AWX job looks like a slice", TURN_OFF_SLICING)
+        yield Finding(ERROR, f"{what}. This AWX job looks like a slice", TURN_OFF_SLICING, category=Category.SLICE)
     else:
-        yield Finding(Kind.NO_WITNESS, what, "Check the API servers with the playbook status, and run again")
+        yield Finding(
+            ERROR, what, "Check the API servers with the playbook status, and run again", category=Category.NO_WITNESS
+        )
 
 
 def _find_missing_nodes(topology: Topology, reports: Sequence[HostReport], *, gone: Collection[str]) -> set[str]:

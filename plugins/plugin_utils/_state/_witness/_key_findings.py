@@ -14,13 +14,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from ....module_utils._pki._model import POOLS
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import ERROR, Finding, show_hosts
 from ..._common._facts._cluster_topology import Pool
 from ..._common._formats import _x509
 from ..._settings._hosts import _tokens
 from .._lock import _claim
 from .._pki import _authority, _pool_secrets, _rotation
-from ._categories import Finding, Kind
+from ._categories import Category
 from ._host_report import HostReport
 from ._pki_summary import PkiSummary
 
@@ -31,34 +31,34 @@ UPDATE_PKI = (
 )
 
 MESSAGES = {
-    Kind.OTHER_AUTHORITIES: (
+    Category.OTHER_AUTHORITIES: (
         "The certificates of {hosts} are of other CAs than those in {pki}: {reasons}",
         f"Set pki_directory to the directory with their CAs. After a rotation: {UPDATE_PKI}. "
         "To use a host for another cluster, reset it first",
     ),
-    Kind.MISSING_KEYS: (
+    Category.MISSING_KEYS: (
         "{pki} lacks {reasons}, which is in use on {hosts}",
         "Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens. "
         f"Without a backup, {REBUILD}",
     ),
-    Kind.OLDER_KEYS: ("{pki} is older than the cluster: on {hosts}, {reasons}", UPDATE_PKI),
-    Kind.NEWER_KEYS: (
+    Category.OLDER_KEYS: ("{pki} is older than the cluster: on {hosts}, {reasons}", UPDATE_PKI),
+    Category.NEWER_KEYS: (
         "The cluster has gone back to older keys than those in {pki}: on {hosts}, {reasons}",
         "Use the directory with which it was restored. To return to these newer keys, run restore with this directory",
     ),
-    Kind.OTHER_POOL_KEYS: (
+    Category.OTHER_POOL_KEYS: (
         "{pki}/{reasons} lacks the CA or the token key of {hosts}, so the pools would be cut off",
         f"{UPDATE_PKI}. If only the keys of pools are lost, delete {_pool_secrets.RECORD} on all masters, run site, "
         "and replace the machines",
     ),
 }
-"""The template of the message and the remedy for each kind of difference, in the order in which they are shown."""
+"""The template of the message and the remedy for each category of difference, in the order in which they are shown."""
 
 
 class Difference(NamedTuple):
-    """One way in which a host differs from pki. The reason is inserted into the message of its kind."""
+    """One way in which a host differs from pki. The reason is inserted into the message of its category."""
 
-    kind: Kind
+    category: Category
     reason: str
 
 
@@ -75,18 +75,19 @@ def check_hosts(pki: PkiSummary, reports: Sequence[HostReport]) -> Iterator[Find
         return
     if not pki.ca_certificates:
         yield Finding(
-            Kind.OTHER_AUTHORITIES,
+            ERROR,
             f"{pki.directory} has no CAs, but a cluster is installed on {show_hosts(differing_hosts)}",
             "Correct pki_directory, or get the directory from a colleague or from a backup. "
             f"If it is lost, {REBUILD}, which keeps Secrets and workloads: see docs/recover.md#pki-is-lost. "
             "To use a host for another cluster, reset it first",
+            category=Category.OTHER_AUTHORITIES,
         )
         return
-    for kind, (template, remedy) in MESSAGES.items():
-        reasons = dict.fromkeys(difference.reason for difference in differences if difference.kind == kind)
+    for category, (template, remedy) in MESSAGES.items():
+        reasons = dict.fromkeys(difference.reason for difference in differences if difference.category == category)
         if reasons:
             what = template.format(pki=pki.directory, hosts=show_hosts(differing_hosts), reasons=" and ".join(reasons))
-            yield Finding(kind, what, remedy)
+            yield Finding(ERROR, what, remedy, category=category)
 
 
 def find_differences(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
@@ -104,22 +105,22 @@ def _compare_cas(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
         issuers = _x509.read_bundle(pki.ca_certificates[ca]) if ca in pki.ca_certificates else ()
         certificate = _x509.read_content(pem, issuers)
         if certificate and not certificate.issuer:
-            yield Difference(Kind.OTHER_AUTHORITIES, ca)
+            yield Difference(Category.OTHER_AUTHORITIES, ca)
         elif certificate and _skips_stage(pki, report, ca, in_use=certificate.issuer):
-            yield Difference(Kind.NEWER_KEYS, f"a former CA {ca} signs certificates")
+            yield Difference(Category.NEWER_KEYS, f"a former CA {ca} signs certificates")
 
 
 def _compare_signing_key(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
     if not report.signing_key:
         return
     if not pki.signing_keys:
-        yield Difference(Kind.MISSING_KEYS, _authority.SIGNING_KEY)
+        yield Difference(Category.MISSING_KEYS, _authority.SIGNING_KEY)
     elif report.signing_key not in pki.signing_keys:
-        yield Difference(Kind.OLDER_KEYS, "another key signs tokens")
+        yield Difference(Category.OLDER_KEYS, "another key signs tokens")
     elif report.signing_key != pki.signing_keys[0]:
         ids = pki.generations.get(_rotation.SERVICE_ACCOUNT)
         if ids and _skips_stage(pki, report, _rotation.SERVICE_ACCOUNT, in_use=ids[-1]):
-            yield Difference(Kind.NEWER_KEYS, "a former key signs tokens")
+            yield Difference(Category.NEWER_KEYS, "a former key signs tokens")
 
 
 def _compare_encryption_key(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
@@ -132,23 +133,23 @@ def _compare_encryption_key(pki: PkiSummary, report: HostReport) -> Iterator[Dif
     # After the stage add, the directory knows the new key, but does not use it yet.
     is_only_added = stage == _rotation.ADD and active_key in local_keys[1:]
     if not local_keys:
-        yield Difference(Kind.MISSING_KEYS, _authority.ENCRYPTION_KEYS)
+        yield Difference(Category.MISSING_KEYS, _authority.ENCRYPTION_KEYS)
     elif is_only_added or active_key not in pki.generations[_rotation.ENCRYPTION]:
-        yield Difference(Kind.OLDER_KEYS, "another key encrypts Secrets")
+        yield Difference(Category.OLDER_KEYS, "another key encrypts Secrets")
     elif active_key not in local_keys:
-        yield Difference(Kind.NEWER_KEYS, "a key that it has dropped encrypts Secrets")
+        yield Difference(Category.NEWER_KEYS, "a key that it has dropped encrypts Secrets")
     elif _skips_stage(pki, report, _rotation.ENCRYPTION, in_use=active_key):
-        yield Difference(Kind.NEWER_KEYS, "a former key encrypts Secrets")
+        yield Difference(Category.NEWER_KEYS, "a former key encrypts Secrets")
 
 
 def _compare_pool_ca(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
     if not report.pools:
         return
     if not _has_pool_ca(pki, trusted=report.pools["trusted"]):
-        yield Difference(Kind.OTHER_POOL_KEYS, POOLS)
+        yield Difference(Category.OTHER_POOL_KEYS, POOLS)
     # A rotation keeps the CA that signs at the top of the bundle.
     elif report.pools["trusted"] and _skips_stage(pki, report, POOLS, in_use=report.pools["trusted"][0]):
-        yield Difference(Kind.NEWER_KEYS, f"a former CA {POOLS} signs certificates")
+        yield Difference(Category.NEWER_KEYS, f"a former CA {POOLS} signs certificates")
 
 
 def _compare_token_key(pki: PkiSummary, report: HostReport) -> Iterator[Difference]:
@@ -157,9 +158,9 @@ def _compare_token_key(pki: PkiSummary, report: HostReport) -> Iterator[Differen
     newest_first = pki.generations.get(_rotation.POOL_TOKENS, ())
     former_keys = newest_first[newest_first.index(pki.token_key) + 1 :] if newest_first else ()
     if report.pools["token_key"] not in former_keys:
-        yield Difference(Kind.OTHER_POOL_KEYS, POOLS)
+        yield Difference(Category.OTHER_POOL_KEYS, POOLS)
     elif _rotation.POOL_TOKENS not in pki.stages:
-        yield Difference(Kind.NEWER_KEYS, "the tokens of pools come from a former key")
+        yield Difference(Category.NEWER_KEYS, "the tokens of pools come from a former key")
 
 
 def _skips_stage(pki: PkiSummary, report: HostReport, name: str, *, in_use: str) -> bool:
@@ -199,7 +200,7 @@ def _compare_rotations(pki: PkiSummary, report: HostReport) -> Iterator[Differen
         old_ids.discard(rotation["new"])
         host_ids = report.trusted.get(name, ())
         if old_ids and rotation["new"] in host_ids and old_ids.isdisjoint(host_ids):
-            yield Difference(Kind.OLDER_KEYS, f"the rotation of {name} is finished")
+            yield Difference(Category.OLDER_KEYS, f"the rotation of {name} is finished")
 
 
 def check_rotations(pki: PkiSummary, recorded: Mapping[str, Mapping[str, str]]) -> Iterator[Finding]:
@@ -211,28 +212,31 @@ def check_rotations(pki: PkiSummary, recorded: Mapping[str, Mapping[str, str]]) 
         is_only_added = stage != _rotation.ADD and pki.stages.get(name) == {**rotation, "stage": _rotation.ADD}
         if is_only_added or rotation["new"] not in pki.generations.get(name, ()):
             yield Finding(
-                Kind.OLDER_KEYS,
+                ERROR,
                 f"{pki.directory} is older than the cluster: the rotation of {name} is at the stage {stage}",
                 "Restore the directory from the control node that ran this rotation. "
                 f"If it is lost, delete {_claim.RECORDS} on all masters and etcd members",
+                category=Category.OLDER_KEYS,
             )
 
 
 def describe_foreign_records(pki: PkiSummary, hosts: Sequence[str]) -> Finding:
     """Return the finding for hosts whose records were signed with a key that pki lacks."""
     return Finding(
-        Kind.OLDER_KEYS,
+        ERROR,
         f"{pki.directory} is older than the cluster: another key has signed the records on {show_hosts(hosts)}",
         f"{UPDATE_PKI}. If this directory is the right one, delete {_claim.RECORDS} there",
+        category=Category.OLDER_KEYS,
     )
 
 
 def describe_newer_storage(pki: PkiSummary, storage_path: str) -> Finding:
     """Return the finding for older keys that a restore has left in pki, although no API server runs with them."""
     return Finding(
-        Kind.OLDER_KEYS,
+        ERROR,
         f"{pki.directory} has older keys than {storage_path}",
         "Move the directory away. The next run fetches the newer keys",
+        category=Category.OLDER_KEYS,
     )
 
 
@@ -248,8 +252,9 @@ def check_token_versions(
         version, where = max(known_versions)
         if pool["token_version"] < version:
             yield Finding(
-                Kind.OLDER_TOKEN,
+                ERROR,
                 f"The pool {name} has token_version {pool['token_version']} in the inventory, but {version} {where}. "
                 "A token that was replaced or deleted would be valid again",
                 f"Your inventory may be outdated. Set token_version to {version}, unless the pool is to stay deleted",
+                category=Category.OLDER_TOKEN,
             )

@@ -12,31 +12,44 @@ import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal
 
-from ....module_utils._problem import show_hosts
+from ....module_utils._problem import ERROR, Finding, show_hosts
 from ..._common._facts._cluster_topology import Topology
 from . import _adoption_findings, _host_findings, _key_findings
-from ._categories import Finding, Kind
+from ._categories import Category
 from ._former_cluster import Traces
 from ._host_report import HostReport, PeerList
 from ._pki_summary import PkiSummary
 
-KEY_KINDS = frozenset(
-    {Kind.OTHER_AUTHORITIES, Kind.MISSING_KEYS, Kind.OLDER_KEYS, Kind.NEWER_KEYS, Kind.OTHER_POOL_KEYS}
+KEY_CATEGORIES = frozenset(
+    {
+        Category.OTHER_AUTHORITIES,
+        Category.MISSING_KEYS,
+        Category.OLDER_KEYS,
+        Category.NEWER_KEYS,
+        Category.OTHER_POOL_KEYS,
+    }
 )
-OLDER_KEY_KINDS = frozenset({Kind.OLDER_KEYS, Kind.OTHER_POOL_KEYS})
+OLDER_KEY_CATEGORIES = frozenset({Category.OLDER_KEYS, Category.OTHER_POOL_KEYS})
 """The findings that restore_older_keys overrides."""
 
-HARMLESS = frozenset({Kind.ABSENT_WORKER, Kind.UNFINISHED_ADOPTION})
+HARMLESS = frozenset({Category.ABSENT_WORKER, Category.UNFINISHED_ADOPTION})
 
-ACCEPTED_BY_PURPOSE: Mapping[str, frozenset[Kind]] = {
+ACCEPTED_BY_PURPOSE: Mapping[str, frozenset[str]] = {
     "change": HARMLESS,
-    "upkeep": HARMLESS | {Kind.ON_TRIAL},
-    "adopt": HARMLESS | _adoption_findings.KINDS | {Kind.LOST_CLUSTER},
-    "use": HARMLESS | {Kind.ON_TRIAL, Kind.NO_WITNESS, Kind.SLICE, Kind.LOST_CLUSTER},
-    "report": frozenset(Kind),
+    "upkeep": HARMLESS | {Category.ON_TRIAL},
+    "adopt": HARMLESS | _adoption_findings.CATEGORIES | {Category.LOST_CLUSTER},
+    "use": HARMLESS | {Category.ON_TRIAL, Category.NO_WITNESS, Category.SLICE, Category.LOST_CLUSTER},
+    "report": frozenset(Category),
     "restore": HARMLESS
-    | {Kind.ON_TRIAL, Kind.DEAD_HOST, Kind.OTHER_KIND, Kind.NEWER_KEYS, Kind.NO_WITNESS, Kind.LOST_CLUSTER},
-    "reset": frozenset(Kind) - {Kind.RUNNING_HOST, Kind.SLICE, Kind.HALF_ADOPTED, Kind.ON_TRIAL},
+    | {
+        Category.ON_TRIAL,
+        Category.DEAD_HOST,
+        Category.OTHER_KIND,
+        Category.NEWER_KEYS,
+        Category.NO_WITNESS,
+        Category.LOST_CLUSTER,
+    },
+    "reset": frozenset(Category) - {Category.RUNNING_HOST, Category.SLICE, Category.HALF_ADOPTED, Category.ON_TRIAL},
 }
 """The findings that do not stop a run. restore stops etcd on all hosts of the inventory; reset has its own guards."""
 
@@ -53,10 +66,11 @@ RESTORE_OR_START_EMPTY = (
 )
 
 SLICED_NEW_CLUSTER = Finding(
-    Kind.SLICE,
+    ERROR,
     "This AWX job looks like a slice, because its workflow has the name of its job template. "
     "Each slice would build a cluster of its own",
     _host_findings.TURN_OFF_SLICING,
+    category=Category.SLICE,
 )
 
 
@@ -137,9 +151,9 @@ class CheckoutValidation:
     def decide(self, purpose: str, *, older_keys: bool = False) -> ValidationResult:
         """Run all checks, and split the findings into those that stop a run with this purpose and the rest."""
         is_restore = purpose == "restore"
-        accepted_kinds = ACCEPTED_BY_PURPOSE[purpose]
+        accepted_categories = ACCEPTED_BY_PURPOSE[purpose]
         if is_restore and older_keys:
-            accepted_kinds |= OLDER_KEY_KINDS
+            accepted_categories |= OLDER_KEY_CATEGORIES
 
         masters = self._select_reports("masters")
         witnesses = self._select_witnesses()
@@ -154,14 +168,14 @@ class CheckoutValidation:
         accepted = []
         refusals = []
         for finding in findings:
-            if finding.kind in accepted_kinds:
+            if finding.category in accepted_categories:
                 accepted.append(finding)
-            elif is_restore and finding.kind in OLDER_KEY_KINDS:
+            elif is_restore and finding.category in OLDER_KEY_CATEGORIES:
                 refusals.append(dataclasses.replace(finding, remedy=f"{finding.remedy}. {OLDER_KEYS_ADVICE}"))
             else:
                 refusals.append(finding)
 
-        is_pki_in_doubt = any(finding.kind in {*KEY_KINDS, Kind.NO_WITNESS} for finding in findings)
+        is_pki_in_doubt = any(finding.category in {*KEY_CATEGORIES, Category.NO_WITNESS} for finding in findings)
         usable_masters = self._select_matching_witnesses() or [master for master in masters if not master.error]
         return ValidationResult(
             refusals=refusals,
@@ -241,7 +255,7 @@ class CheckoutValidation:
             trace = trace or self.traces.record
         if trace:
             what = f"No host has etcd or an API server, but {trace} belongs to a cluster that has run before"
-            yield Finding(Kind.LOST_CLUSTER, what, RESTORE_OR_START_EMPTY)
+            yield Finding(ERROR, what, RESTORE_OR_START_EMPTY, category=Category.LOST_CLUSTER)
 
     def _check_keys(self) -> list[Finding]:
         """Compare pki with one source after the other, until one of them shows that it is outdated."""
@@ -249,7 +263,7 @@ class CheckoutValidation:
         for source_findings in self._compare_key_sources():
             findings.update(dict.fromkeys(source_findings))
             # A restore accepts newer keys, so they must not hide that other keys are older.
-            if any(finding.kind != Kind.NEWER_KEYS for finding in findings):
+            if any(finding.category != Category.NEWER_KEYS for finding in findings):
                 break
         return list(findings)
 
@@ -316,7 +330,7 @@ class CheckoutValidation:
         what = f"No running master can confirm that the inventory and {self.pki.directory} are up to date ({cause})"
         if any(master.host in self.denying for master in unreachable_masters):
             # A master that answers is not lost, and a restore would lose what was written since the snapshot.
-            return Finding(Kind.NO_WITNESS, what, first_step)
+            return Finding(ERROR, what, first_step, category=Category.NO_WITNESS)
 
         intact = {report.host for report in self.reports if report.certificates}
         intact.difference_update(unconfirmed, self.lost)
@@ -329,9 +343,10 @@ class CheckoutValidation:
                 f"For a new cluster, reset the other hosts first, or add -e cluster_lost_hosts={lost} -e cluster_start_empty=true"
             )
         return Finding(
-            Kind.NO_WITNESS,
+            ERROR,
             what,
             f"{first_step}. If the masters are lost for good, get the newest pki, and {repair}",
+            category=Category.NO_WITNESS,
         )
 
 
@@ -345,9 +360,9 @@ def _describe_errors(reports: Iterable[HostReport]) -> str:
 
 def format_refusals(refusals: Sequence[Finding]) -> str:
     """Return the error message of a run that these findings stop."""
-    if all(finding.kind in _adoption_findings.KINDS for finding in refusals):
+    if all(finding.category in _adoption_findings.CATEGORIES for finding in refusals):
         lines = ["Nothing was changed, because an adoption is not finished."]
-    elif any(finding.kind == Kind.LOST_CLUSTER for finding in refusals):
+    elif any(finding.category == Category.LOST_CLUSTER for finding in refusals):
         lines = ["Nothing was changed, because the hosts no longer have the cluster."]
     else:
         lines = ["Nothing was changed, because this checkout may harm the running cluster."]

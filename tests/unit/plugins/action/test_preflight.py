@@ -11,13 +11,10 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.action import preflight
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._node_network._model import NODE_SETTINGS
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, Finding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _checks
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    PreflightFacts,
-    PreflightFinding,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import PreflightFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import SETTINGS_FILE
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._playbook import Playbook
@@ -62,7 +59,7 @@ def host(name: str, *, version: str = "1.36.4", run: str = "7", **variables: Any
 
 def about_versions(
     hosts: dict[str, Any], *, minor: bool = False, topology: dict[str, Any] | None = None
-) -> list[PreflightFinding]:
+) -> list[Finding]:
     topology = topology or TOPOLOGY
     return _checks.run_checks(
         PreflightFacts(topology, {}, version_change=preflight.read_version_change(topology, hosts, minor=minor))

@@ -12,17 +12,17 @@ from typing import Any
 from .....module_utils import _go_flags, _settings
 from .....module_utils._adoption import _survey_model
 from .....module_utils._adoption._survey_model import API_SERVER
-from .....module_utils._problem import show
+from .....module_utils._problem import Problem, show
 from ...._settings._programs import _host_settings
 from ...._settings._variables import _expressions
 from . import _values
-from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, SurveyResult
 
 HEALTH_CONDITIONS = [{"path": "/livez"}, {"path": "/readyz"}, {"path": "/healthz"}]
 """The load balancers request these paths without credentials."""
 
 
-def survey_authentication(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_authentication(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     """Combine the authentication file, --anonymous-auth and the OIDC flags into one AuthenticationConfiguration."""
     document = host.get_file(API_SERVER, "authentication-config") or {}
     config = _values.without_keys(document, "apiVersion", "kind")
@@ -75,7 +75,7 @@ def _build_jwt_authenticator(host: KubeadmHost) -> dict[str, Any]:
     return _settings.merge({"issuer": issuer, "claimMappings": mappings, "claimValidationRules": rules or None})
 
 
-def check_authorization(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def check_authorization(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     config = host.get_file(API_SERVER, "authorization-config")
     flags = host.get_flags(API_SERVER)
     if config:
@@ -84,12 +84,12 @@ def check_authorization(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator
         values = flags.get("authorization-mode", ["AlwaysAllow"])
         modes = ",".join(values).split(",")
     if set(modes) != {"Node", "RBAC"}:
-        yield Refusal(
+        yield Problem(
             f"The API server has the authorizers {show(','.join(modes))}", "Use Node and RBAC, as the collection does"
         )
 
 
-def survey_admission(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_admission(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     """Import the admission plugins with their settings, so that the same pods are admitted after the adoption."""
     enabled = ",".join(host.get_flags(API_SERVER).get("enable-admission-plugins", ()))
     enabled_plugins = enabled.split(",") if enabled else None
@@ -101,7 +101,7 @@ def survey_admission(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Su
         name = plugin["name"]
         config = copy.deepcopy(plugin.get("configuration"))
         if not config or any(text.endswith(("File", "Dir")) for text in _values.iter_strings(config)):
-            yield Refusal(
+            yield Problem(
                 f"The admission plugin {show(name)} needs a further file",
                 "Put its settings below configuration, or remove the plugin",
             )
@@ -115,7 +115,7 @@ def survey_admission(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Su
         yield ImportedSetting("masters_admission_config", {name: config})
 
 
-def survey_audit(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_audit(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     policy = host.get_file(API_SERVER, "audit-policy-file")
     old_path = host.get_flag(API_SERVER, "audit-log-path")
     # The user of the API server becomes the owner of the directory, so it cannot be one that others use.

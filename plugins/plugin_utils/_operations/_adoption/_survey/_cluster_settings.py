@@ -9,10 +9,10 @@ import ipaddress
 from collections.abc import Iterator
 
 from .....module_utils._adoption._survey_model import API_SERVER, CONTROLLERS, SCHEDULER
-from .....module_utils._problem import show, show_hosts
+from .....module_utils._problem import Problem, show, show_hosts
 from ...._settings._versions import _versions
 from . import _containerd, _keys, _workloads
-from ._model import Difference, ImportedSetting, KubeadmCluster, Refusal, SurveyFinding
+from ._model import Difference, ImportedSetting, KubeadmCluster, SurveyResult
 
 DOWNTIME_VARIABLE = "adopt_accept_downtime"
 SHARED_FLAGS = {
@@ -22,9 +22,9 @@ SHARED_FLAGS = {
 """The flags that must have the same value on all masters."""
 
 
-def survey_identity(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_identity(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     if not cluster.api["has_kubeadm_config"]:
-        yield Refusal(
+        yield Problem(
             "The ConfigMap kubeadm-config is missing, so the endpoint is unknown",
             "Restore it with kubeadm init phase upload-config",
         )
@@ -32,7 +32,7 @@ def survey_identity(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
         for flag in flags:
             values = {host.get_flag(pod, flag) for host in cluster.masters}
             if len(values) > 1:
-                yield Refusal(f"The masters differ in --{flag} of {pod}", "Give all of them the same value")
+                yield Problem(f"The masters differ in --{flag} of {pod}", "Give all of them the same value")
     if any("v1.kubeone.io/operating-system" in host.node["labels"] for host in cluster.masters):
         yield Difference(
             "KubeOne has built the cluster. Do not run it again. Its add-ons stay, but nothing upgrades them, "
@@ -42,7 +42,7 @@ def survey_identity(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
     yield ImportedSetting("cluster_domain", cluster.domain)
 
 
-def survey_versions(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_versions(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     running = {
         "kubernetes": _find_kubernetes_versions(cluster),
         "etcd": {host.answer["etcd"]["version"] for host in cluster.masters},
@@ -56,7 +56,7 @@ def survey_versions(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
         if len(versions) > 1 and package == "containerd" and is_one_minor:
             yield Difference(f"The nodes have several patch versions of containerd. All of them get {newest}.")
         elif len(versions) > 1:
-            yield Refusal(
+            yield Problem(
                 f"The cluster has several versions of {package}: {show_hosts(sorted(versions))}",
                 "Finish its upgrade first",
             )
@@ -81,15 +81,15 @@ def _find_kubernetes_versions(cluster: KubeadmCluster) -> set[str]:
     return versions | image_versions
 
 
-def survey_cloud(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_cloud(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     uses_cloud = [host.answer["kubelet"]["flags"].get("cloud-provider") == ["external"] for host in cluster.hosts]
     if all(uses_cloud):
         yield ImportedSetting("cluster_cloud_provider", "external")
     elif any(uses_cloud):
-        yield Refusal("Only some kubelets have --cloud-provider=external", "Give the flag to all of them, or to none")
+        yield Problem("Only some kubelets have --cloud-provider=external", "Give the flag to all of them, or to none")
 
 
-def survey_endpoint(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_endpoint(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     """Import how clients reach the API, and find out whether they lose it while a master is converted."""
     api_port = int(cluster.masters[0].get_flag(API_SERVER, "secure-port", "6443"))
     endpoint_name, _colon, explicit_port = cluster.api["endpoint"].lower().partition(":")
@@ -137,14 +137,14 @@ def _find_extra_api_names(cluster: KubeadmCluster, endpoint_name: str) -> list[s
     return sorted(names - default_names)
 
 
-def _explain_downtime(cluster: KubeadmCluster, cause: str) -> Difference | Refusal:
+def _explain_downtime(cluster: KubeadmCluster, cause: str) -> Difference | Problem:
     outage = f"{cause}, so the API is down while a master is converted"
     if cluster.user_choices.get(DOWNTIME_VARIABLE):
         return Difference(f"{outage}.")
-    return Refusal(outage, f"Set {DOWNTIME_VARIABLE} to true if you accept that")
+    return Problem(outage, f"Set {DOWNTIME_VARIABLE} to true if you accept that")
 
 
-def check_signing_requests(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def check_signing_requests(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     """Warn of users other than kubelets who get certificates from the controller manager, which loses the CA key."""
     for signer, user in cluster.api["requests"]:
         if signer.startswith("kubernetes.io/") and not user.startswith(("system:node:", "system:bootstrap:")):

@@ -9,12 +9,12 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from .....module_utils._adoption._model import ENCRYPTION_SETTING
-from .....module_utils._problem import show, show_hosts
+from .....module_utils._problem import Problem, show, show_hosts
 from ...._common._facts._cluster_topology import Topology
 from ...._common._formats._unit_arguments import format_scalar
 from ...._settings import _topology
 from . import _dns, _flannel, _frozen_settings, _inventory_check, _report, _user_inventory, _values
-from ._model import KubeadmCluster, KubeadmHost, ManualSetting, Proposal, Refusal
+from ._model import KubeadmCluster, KubeadmHost, ManualSetting, Proposal
 
 ACCEPT_VARIABLE = "adopt_accept_differences"
 
@@ -35,7 +35,7 @@ def find_problems(
     """
     cluster = proposal.cluster
     if proposal.is_refused or cluster is None:
-        return _report.format_notes(proposal, Refusal)
+        return _report.format_notes(proposal, Problem)
     group_problems = list(_check_groups(cluster, topology))
     if group_problems:
         return group_problems
@@ -55,7 +55,7 @@ def find_problems(
         for name, *keys in _find_lost_settings(proposal, cluster, host, variables, read_template, topology["versions"]):
             if name not in _user_inventory.read_variable(variables, ACCEPT_VARIABLE):
                 losses.add_note(_explain_loss(name, keys), host.name)
-    return frozen_problems or _report.format_notes(losses, Refusal)
+    return frozen_problems or _report.format_notes(losses, Problem)
 
 
 def list_replaced_daemon_sets(cluster: KubeadmCluster) -> list[str]:
@@ -107,10 +107,10 @@ def _find_missing_values(expected: Any, actual: Any, *path: str) -> Iterator[Set
         yield path
 
 
-def _explain_loss(variable: str, keys: Sequence[str]) -> Refusal:
+def _explain_loss(variable: str, keys: Sequence[str]) -> Problem:
     """Name a lost setting without its value in the inventory, which may be secret."""
     place = f"{show('.'.join(keys))} in {variable}" if keys else variable
-    return Refusal(
+    return Problem(
         f"{place} is not what the cluster has",
         f"Run adopt_survey to see its value, or add {variable} to {ACCEPT_VARIABLE}",
     )

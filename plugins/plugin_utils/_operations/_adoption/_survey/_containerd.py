@@ -15,9 +15,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from .....module_utils._components._containerd_imports import DROP_INS
-from .....module_utils._problem import show
+from .....module_utils._problem import Problem, show
 from . import _answer, _values
-from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, ManualSetting, Refusal, SurveyFinding
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, ManualSetting, SurveyResult
 
 MIN_VERSION = (2, 1)
 """The first version with bin_dirs, which the configuration of the collection has."""
@@ -25,7 +25,7 @@ MIN_VERSION = (2, 1)
 IMAGES_PLUGIN = "io.containerd.cri.v1.images"
 RUNTIME_PLUGIN = "io.containerd.cri.v1.runtime"
 CNI_BINARY_DIRECTORY = "/opt/cni/bin"
-CGROUPFS_REFUSAL = Refusal(
+CGROUPFS_REFUSAL = Problem(
     "The node has the cgroup driver cgroupfs",
     "Drain it, and set SystemdCgroup of containerd and cgroupDriver of kubelet for systemd",
 )
@@ -40,16 +40,16 @@ def get_version(host: KubeadmHost) -> str:
     return match[1] if match else ""
 
 
-def survey_containerd(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_containerd(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     unit = host.answer["containerd"]
     version = get_version(host)
     if not (version and unit and _uses_default_socket(host)):
-        yield Refusal(
+        yield Problem(
             f"The runtime {show(host.node['runtime'])} is not containerd.service with its usual socket",
             "Switch the node to containerd.service first",
         )
     elif tuple(map(int, version.split("."))) < MIN_VERSION:
-        yield Refusal(
+        yield Problem(
             f"containerd {version} cannot read the configuration of the collection",
             f"Upgrade it to {MIN_VERSION[0]}.{MIN_VERSION[1]} or later, with the package containerd.io of Docker's repository "
             "or a release of github.com/containerd/containerd",
@@ -66,14 +66,14 @@ def _uses_default_socket(host: KubeadmHost) -> bool:
     return bool(_DEFAULT_SOCKET_OR_EMPTY.fullmatch(endpoint))
 
 
-def _survey_unit(unit: Mapping[str, Any]) -> Iterator[SurveyFinding]:
+def _survey_unit(unit: Mapping[str, Any]) -> Iterator[SurveyResult]:
     if unit["kill_mode"] != "process":
-        yield Refusal(
+        yield Problem(
             f"containerd.service has KillMode {show(unit['kill_mode'])}, so its stop may end all containers",
             "Set KillMode=process",
         )
     for flag in _values.without_keys(unit["flags"], "config", "c"):
-        yield Refusal(f"containerd has the flag {show(flag)}", "Move the setting to its config.toml")
+        yield Problem(f"containerd has the flag {show(flag)}", "Move the setting to its config.toml")
     if unit["open_files"] != "1024":
         yield Difference(
             f"containerd has LimitNOFILE {show(unit['open_files'])}. "
@@ -89,27 +89,27 @@ def _survey_unit(unit: Mapping[str, Any]) -> Iterator[SurveyFinding]:
         yield ImportedSetting("container_runtime_proxy", proxy)
 
 
-def _check_config(config: Mapping[str, Any]) -> Iterator[Refusal]:
+def _check_config(config: Mapping[str, Any]) -> Iterator[Problem]:
     if _get_plugin_table(config, *_RUNC_OPTIONS).get("SystemdCgroup") is not True:
         yield CGROUPFS_REFUSAL
     cni = _get_plugin_table(config, RUNTIME_PLUGIN, "cni")
     binary_directories = {cni.get("bin_dir", ""), *cni.get("bin_dirs", ())}
     if binary_directories - {"", CNI_BINARY_DIRECTORY} or "conf_dir" in cni:
-        yield Refusal(
+        yield Problem(
             "containerd uses CNI directories that differ from those of the collection",
             f"Use {CNI_BINARY_DIRECTORY} and /etc/cni/net.d",
         )
 
 
-def _check_drop_ins(unit: Mapping[str, Any]) -> Iterator[Refusal]:
+def _check_drop_ins(unit: Mapping[str, Any]) -> Iterator[Problem]:
     if _values.without_keys(unit["with_drop_ins"], "imports") != _values.without_keys(unit["config"], "imports"):
-        yield Refusal(
+        yield Problem(
             f"{DROP_INS} has settings that are not in effect, but would be after the adoption",
             "Move these files away, or make them the last imports of config.toml and restart containerd",
         )
 
 
-def _import_config(unit: Mapping[str, Any]) -> Iterator[SurveyFinding]:
+def _import_config(unit: Mapping[str, Any]) -> Iterator[SurveyResult]:
     """Import what neither the collection nor a drop-in sets. The drop-ins stay with the software that wrote them."""
     config = copy.deepcopy(unit["without_drop_ins"])
     # The collection has to know where the data is.

@@ -11,10 +11,10 @@ from typing import Any
 from .....module_utils import _settings
 from .....module_utils._adoption import _survey_model
 from .....module_utils._adoption._survey_model import API_SERVER, CONTROLLERS, DIRECTORY, PKI, SCHEDULER
-from .....module_utils._problem import show_name
+from .....module_utils._problem import Problem, show_name
 from ...._settings._programs import _host_settings
 from . import _flags, _values, _workloads
-from ._model import ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
+from ._model import ImportedSetting, KubeadmCluster, KubeadmHost, SurveyResult
 
 API_SERVER_PKI_FILES = {
     "client-ca-file": "ca.crt",
@@ -76,7 +76,7 @@ SCHEDULER_CLIENT_FLAGS = (
 """Flags with their key and type in clientConnection. The scheduler ignores them once it has a configuration file."""
 
 
-def survey_api_server(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_api_server(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     issuer = host.get_flag(API_SERVER, "service-account-issuer")
     default_issuer = f"https://kubernetes.default.svc.{cluster.domain}"
     # The collection changes these defaults of Kubernetes. The flags of the cluster are imported later, and win.
@@ -97,20 +97,20 @@ def survey_api_server(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Su
     )
 
 
-def check_proxy(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def check_proxy(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     """Refuse to take the proxy from an API server that calls servers outside the cluster."""
     if not _workloads.list_proxy_variables(host.answer["pods"][API_SERVER]):
         return
     authentication = host.get_file(API_SERVER, "authentication-config") or {}
     has_issuer = host.get_flag(API_SERVER, "oidc-issuer-url") or authentication.get("jwt")
     if (has_issuer or cluster.api["has_webhook_urls"]) and not host.answer["system"]["has_proxy_drop_in"]:
-        yield Refusal(
+        yield Problem(
             "The API server may need its proxy for an OIDC issuer or a webhook",
             f"Set its proxy variables with Environment in {_survey_model.PROXY_DROP_IN}, or remove them from the pod",
         )
 
 
-def survey_controller_manager(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_controller_manager(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     flags = host.get_flags(CONTROLLERS)
     enabled = ",".join(flags.get("controllers", ["*"])).split(",")
     controllers = [name for name in enabled if name not in BOOTSTRAP_TOKEN_CONTROLLERS]
@@ -140,11 +140,11 @@ def survey_controller_manager(cluster: KubeadmCluster, host: KubeadmHost) -> Ite
     )
 
 
-def survey_scheduler(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_scheduler(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     config = _build_scheduler_config(host)
     overrides = {name: value for name, value in config.items() if value != {}}
     if any(text.endswith("File") or text == "keyData" for text in _values.iter_strings(config)):
-        yield Refusal(
+        yield Problem(
             "The configuration of the scheduler has a key, or names a file",
             "Remove that part, and add it again after the adoption",
         )
@@ -174,11 +174,11 @@ def _build_scheduler_config(host: KubeadmHost) -> dict[str, Any]:
     return config
 
 
-def _check_static_pod(host: KubeadmHost, name: str, *, host_paths: Collection[str]) -> Iterator[SurveyFinding]:
+def _check_static_pod(host: KubeadmHost, name: str, *, host_paths: Collection[str]) -> Iterator[SurveyResult]:
     pod = host.answer["pods"][name]
     for flag, content in pod["files"].items():
         if not content:
-            yield Refusal(
+            yield Problem(
                 f"The file of --{show_name(flag)} of {name} is missing or empty in its pod",
                 "Restore it as a regular file",
             )

@@ -13,7 +13,7 @@ from typing import Any
 from ...._settings._sizes import _initial_defaults
 from ...._settings._variables import _expressions
 from . import _answer, _values, _workloads
-from ._model import CONTROL_PLANE_ROLE, Difference, ImportedSetting, KubeadmCluster, SurveyFinding
+from ._model import CONTROL_PLANE_ROLE, Difference, ImportedSetting, KubeadmCluster, SurveyResult
 
 COREFILE_VARIABLE = "addons_corefile_template"
 LABELS = {"k8s-app": "kube-dns"}
@@ -55,7 +55,7 @@ def get_corefile(cluster: KubeadmCluster) -> str:
     return str(deployment["files"]["Corefile"]).rstrip("\n") + "\n"
 
 
-def survey_coredns(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_coredns(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     reason = _find_reason_to_leave(cluster)
     yield ImportedSetting("addons_coredns", not reason)
     yield ImportedSetting("addons_coredns_port", _initial_defaults.DNS_PORT)

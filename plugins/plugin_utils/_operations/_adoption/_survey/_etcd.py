@@ -9,10 +9,10 @@ from collections.abc import Iterator
 
 from .....module_utils import _go_flags
 from .....module_utils._adoption._survey_model import API_SERVER, ETCD, MANIFESTS, PKI
-from .....module_utils._problem import show
+from .....module_utils._problem import Problem, show
 from ...._settings._upstream._flags import FEATURE_GATES
 from . import _flags, _workloads
-from ._model import Flags, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
+from ._model import Flags, ImportedSetting, KubeadmCluster, KubeadmHost, SurveyResult
 
 FLAGS_VARIABLE = "etcd_flags"
 LOCAL_URL = "https://127.0.0.1:2379"
@@ -40,37 +40,37 @@ COMPACTION_KEY = "compact_rev_key"
 """API servers write this key outside their prefix."""
 
 
-def survey_cluster(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_cluster(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     """Check that etcd is healthy, runs on exactly the masters, and serves only Kubernetes."""
     expected_peers = sorted([_get_peer_url(host)] for host in cluster.masters)
     for host in cluster.masters:
         state = host.answer["etcd"]
         peers = sorted(member["peers"] for member in state["members"])
         if peers != expected_peers:
-            yield Refusal(
+            yield Problem(
                 "The peer URLs of etcd are not the addresses of the masters with port 2380",
                 "Remove stale members, or update their URLs",
             )
         for member in state["members"]:
             if member["learner"]:
-                yield Refusal(f"The member {show(member['name'])} of etcd is a learner", "Promote it, or remove it")
+                yield Problem(f"The member {show(member['name'])} of etcd is a learner", "Promote it, or remove it")
         for alarm in state["alarms"]:
-            yield Refusal(f"etcd has the alarm {show(alarm)}", "Remove its cause, and disarm it")
+            yield Problem(f"etcd has the alarm {show(alarm)}", "Remove its cause, and disarm it")
         if state["authenticates"]:
-            yield Refusal(
+            yield Problem(
                 "etcd has authentication enabled, and would refuse the certificates of the collection",
                 "Run etcdctl auth disable",
             )
         foreign_keys = [key for key in state["other_keys"] if key != COMPACTION_KEY]
         if foreign_keys:
-            yield Refusal(
+            yield Problem(
                 f"etcd has data of another client, such as {show(foreign_keys[0])}",
                 "Move that client to another store, and delete its keys",
             )
     yield ImportedSetting("cluster_events_store", "shared")
 
 
-def survey_member(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_member(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     pod = host.answer["pods"][ETCD]
     data_directory = host.get_flag(ETCD, "data-dir").rstrip("/")
     yield from _check_name_and_urls(cluster, host)
@@ -120,20 +120,20 @@ def _rename_experimental_flags(flags: Flags) -> Flags:
     }
 
 
-def _check_name_and_urls(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Refusal]:
+def _check_name_and_urls(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Problem]:
     name = host.get_flag(ETCD, "name")
     if name != host.name:
-        yield Refusal(
+        yield Problem(
             f"Its etcd member is named {show(name)}, but the collection finds a member by the name of its host",
             f"Set --name={host.name} in {MANIFESTS}/etcd.yaml",
         )
     used_urls = set(host.get_flag(API_SERVER, "etcd-servers").split(","))
     member_urls = {_get_client_url(master) for master in cluster.masters}
     if used_urls - member_urls - {LOCAL_URL}:
-        yield Refusal("The API server uses an external etcd", "Only stacked etcd can be adopted")
+        yield Problem("The API server uses an external etcd", "Only stacked etcd can be adopted")
     listen_urls = host.get_flag(ETCD, "listen-client-urls") + host.get_flag(ETCD, "listen-peer-urls")
     if "http://" in listen_urls:
-        yield Refusal("etcd also listens without TLS", "Remove those URLs")
+        yield Problem("etcd also listens without TLS", "Remove those URLs")
 
 
 def _get_client_url(host: KubeadmHost) -> str:

@@ -8,8 +8,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 
-from .....module_utils._problem import show, show_name
-from ._model import Flags, ImportedSetting, Refusal, SurveyFinding
+from .....module_utils._problem import Problem, show, show_name
+from ._model import Flags, ImportedSetting, SurveyResult
 
 _LIST_FLAG = re.compile(
     r"feature-gates|runtime-config|(en|dis)able-admission-plugins|api-audiences|controllers|node-labels"
@@ -33,7 +33,7 @@ def import_flags(
     defaults: Mapping[str, str] | None = None,
     handled: str = "",
     runs_on_host: bool = False,
-) -> Iterator[SurveyFinding]:
+) -> Iterator[SurveyResult]:
     """Import or refuse each flag of a component, so that none is dropped unnoticed.
 
     Args:
@@ -53,23 +53,23 @@ def import_flags(
         flag = f"--{show_name(name)}"
         is_list = _LIST_FLAG.fullmatch(name)
         if not _FLAG_NAME.fullmatch(name):
-            yield Refusal(
+            yield Problem(
                 f"{component} has an argument that is not a flag", "Start it directly, with flags as --NAME=VALUE"
             )
         elif name in required or re.fullmatch(handled, name) or defaults.get(name) == value:
             continue
         elif len(set(values)) > 1 and not is_list:
-            yield Refusal(
+            yield Problem(
                 f"{component} has {flag} several times, but the survey imports only one value",
                 "Keep one of them",
             )
         elif not value or "$(" in value:
-            yield Refusal(
+            yield Problem(
                 f"{flag} of {component} is empty, or comes from the environment",
                 "Give it a literal value, or remove the flag",
             )
         elif not runs_on_host and _refers_to_file(name, value):
-            yield Refusal(
+            yield Problem(
                 f"{flag} of {component} names a file that the survey does not understand",
                 f"Remove the flag. After the adoption, add it to {variable}, with a file that the unit can read",
             )
@@ -77,14 +77,14 @@ def import_flags(
             yield ImportedSetting(variable, {name: value if is_list else values[-1]})
 
 
-def _check_required_flags(component: str, flags: Flags, required: Mapping[str, str]) -> Iterator[Refusal]:
+def _check_required_flags(component: str, flags: Flags, required: Mapping[str, str]) -> Iterator[Problem]:
     for name, expected in required.items():
         actual = ",".join(flags.get(name, ()))
         if actual == expected:
             continue
         problem = f"has --{name}={show(actual)}" if actual else f"lacks --{name}"
         remedy = f"Set it to {expected}" if expected else "Remove the flag"
-        yield Refusal(f"{component} {problem}, which the adoption does not support", remedy)
+        yield Problem(f"{component} {problem}, which the adoption does not support", remedy)
 
 
 def _refers_to_file(name: str, value: str) -> bool:

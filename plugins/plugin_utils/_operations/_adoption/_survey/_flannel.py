@@ -9,9 +9,9 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from .....module_utils._problem import show
+from .....module_utils._problem import Problem, show
 from . import _flags, _values, _workloads
-from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, SurveyResult
 
 CNI_FILE = "/etc/cni/net.d/10-flannel.conflist"
 POD_ONLY_NAMES = (
@@ -38,7 +38,7 @@ def _is_primary_cni(host: KubeadmHost) -> bool:
     return _values.get_nested(host.answer, "system", "cni", "path") == CNI_FILE
 
 
-def survey_network(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_network(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     uses_flannel = is_replaced(cluster)
     yield ImportedSetting("cluster_network", "flannel" if uses_flannel else "none")
     has_policy_engine = any(_POLICY_ENGINE.fullmatch(name) for name in cluster.api["daemon_sets"])
@@ -66,7 +66,7 @@ def survey_network(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
     )
 
 
-def _survey_config_map(cluster: KubeadmCluster, files: Mapping[str, Any]) -> Iterator[SurveyFinding]:
+def _survey_config_map(cluster: KubeadmCluster, files: Mapping[str, Any]) -> Iterator[SurveyResult]:
     """Import the settings that have their own variables, and the rest of net-conf.json as flannel_network."""
     config = dict(files["net-conf.json"])
     networks = [config.pop("Network", "")]
@@ -74,7 +74,7 @@ def _survey_config_map(cluster: KubeadmCluster, files: Mapping[str, Any]) -> Ite
     if config.pop("EnableIPv6", False):
         networks.append(ipv6_network)
     if networks != cluster.pod_networks:
-        yield Refusal(
+        yield Problem(
             "The networks of flannel are not those in --cluster-cidr of the controller manager",
             "Give both the same networks",
         )
@@ -87,18 +87,18 @@ def _survey_config_map(cluster: KubeadmCluster, files: Mapping[str, Any]) -> Ite
         yield ImportedSetting("flannel_network", config)
 
 
-def survey_interface(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_interface(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     """Keep the address of the host's tunnels, however flannel has chosen it."""
     if not is_replaced(cluster):
         return
     address = host.node["flannel_address"]
     if not _is_primary_cni(host):
-        yield Refusal(
+        yield Problem(
             f"The first CNI configuration is not {CNI_FILE}, as it is on a master",
             "Give all nodes the same pod network",
         )
     if address not in host.answer["system"]["addresses"]:
-        yield Refusal(
+        yield Problem(
             f"The public address {show(address)} of flannel is not an address of the host",
             "Let flannel use an address of the host",
         )

@@ -11,11 +11,11 @@ from typing import Any
 from .....module_utils._adoption import _file_uses, _survey_model
 from .....module_utils._adoption._model import ENCRYPTION_SETTING
 from .....module_utils._adoption._survey_model import API_SERVER, PKI
-from .....module_utils._problem import show, show_name
+from .....module_utils._problem import Problem, show, show_name
 from ...._common._formats import _x509
 from .. import _kubeadm_files
 from . import _values
-from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, SurveyResult
 
 
 def read_alternative_names(certificate: str) -> set[str]:
@@ -49,10 +49,10 @@ def _get_entry_keys(entry: Mapping[str, Any]) -> list[dict[str, str]]:
     return keys
 
 
-def check_cas(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def check_cas(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     """Check that the masters share their root CAs and their service account key, and that one has all private keys."""
     for name in choose_key_holder(cluster).answer["missing_keys"]:
-        yield Refusal(
+        yield Problem(
             f"{PKI}/{show_name(name)} is missing, as with an external CA",
             "Put all keys on one master. adopt_finish removes them",
         )
@@ -61,14 +61,14 @@ def check_cas(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
     for name in (*ca_files, _survey_model.TOKEN_PUBLIC_KEY):
         pem, *differing = {host.answer["public"][name] for host in cluster.masters}
         if differing:
-            yield Refusal(f"The masters differ in {PKI}/{name}", "Finish the rotation of this key first")
+            yield Problem(f"The masters differ in {PKI}/{name}", "Finish the rotation of this key first")
         elif pem.count("-----BEGIN") != 1:
-            yield Refusal(
+            yield Problem(
                 f"{PKI}/{name} does not have exactly one certificate or key",
                 "Finish its rotation first. A chain cannot be imported",
             )
         elif name in ca_files and not _is_self_signed(pem):
-            yield Refusal(f"{PKI}/{name} is an intermediate CA", "Only root CAs can be imported")
+            yield Problem(f"{PKI}/{name} is an intermediate CA", "Only root CAs can be imported")
         elif name in ca_files and _x509.read_bundle(pem)[0].serial_number <= 0:
             yield Difference(
                 f"{PKI}/{name} has the serial number 0, which a future version of the library cryptography will refuse. "
@@ -76,20 +76,20 @@ def check_cas(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
             )
 
 
-def check_workloads(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def check_workloads(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     """Report the pods and CronJobs that use kubeadm's credentials."""
     yield from map(_judge_use, cluster.api["file_uses"])
 
 
-def check_host_jobs(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def check_host_jobs(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     """Report the cron jobs, units and static pods that use kubeadm's credentials."""
     yield from map(_judge_use, host.answer["system"]["file_uses"])
 
 
-def _judge_use(use: _file_uses.FileUse) -> Difference | Refusal:
+def _judge_use(use: _file_uses.FileUse) -> Difference | Problem:
     description = _kubeadm_files.describe_use(use)
     if _kubeadm_files.mounts_ca_key(use):
-        return Refusal(
+        return Problem(
             f"adopt_finish deletes the keys of the CAs, but {description}", "Remove it, or give it a CA of its own"
         )
     return Difference(f"Credentials of kubeadm: {_kubeadm_files.describe_outcome(use)}")
@@ -99,15 +99,15 @@ def _is_self_signed(pem: str) -> bool:
     return all(_x509.is_issued_by(certificate, certificate) for certificate in _x509.read_bundle(pem))
 
 
-def survey_encryption(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_encryption(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     """Import encryption at rest. The collection supports secretbox, with the same keys for all resources."""
     config, *others = [host.get_file(API_SERVER, _survey_model.ENCRYPTION) or {} for host in cluster.masters]
     entries = config.get("resources", ())
     keys = get_secretbox_keys(config)
     if any(other != config for other in others):
-        yield Refusal("The masters differ in their EncryptionConfiguration", "Give all of them the same file")
+        yield Problem("The masters differ in their EncryptionConfiguration", "Give all of them the same file")
     for provider in _find_unsupported_providers(entries):
-        yield Refusal(
+        yield Problem(
             f"The cluster has the encryption provider {show(provider)}",
             "Encrypt all objects again with secretbox, and remove the provider",
         )
@@ -120,7 +120,7 @@ def survey_encryption(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
     has_wildcard = "*" in "".join(encrypted_resources)
     has_exemptions = has_wildcard and any("identity" in entry["providers"][0] for entry in entries)
     if has_exemptions or any(_get_entry_keys(entry) not in ([], keys) for entry in entries):
-        yield Refusal(
+        yield Problem(
             "Resources have different encryption keys, or are exempt from a wildcard",
             "Use one entry in the EncryptionConfiguration",
         )

@@ -14,12 +14,12 @@ from typing import Any
 from .....module_utils import _go_flags
 from .....module_utils._adoption import _survey_model
 from .....module_utils._adoption._survey_model import MANIFESTS, PKI
-from .....module_utils._problem import show
+from .....module_utils._problem import Problem, show
 from ...._common._formats import _x509
 from ...._common._formats._unit_arguments import format_scalar
 from ...._settings._programs import _host_settings
 from . import _containerd, _dns, _flags, _keys, _values
-from ._model import ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
+from ._model import ImportedSetting, KubeadmCluster, KubeadmHost, SurveyResult
 
 CONFIG_VARIABLE = "workers_kubelet_config"
 ROOT_DIRECTORY = "/var/lib/kubelet"
@@ -59,12 +59,12 @@ UPSTREAM_DEFAULTS = {"podPidsLimit": -1, "seccompDefault": False, "resolvConf": 
 """Defaults of Kubernetes that the collection changes. C(test_defaults.py) finds a key of the role that is missing."""
 
 
-def survey_kubelet(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_kubelet(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     kubelet = host.answer["kubelet"]
     if not kubelet["config"]:
-        yield Refusal("kubelet has no configuration file", "Restore it with kubeadm upgrade node phase kubelet-config")
+        yield Problem("kubelet has no configuration file", "Restore it with kubeadm upgrade node phase kubelet-config")
     if host.get_kubelet_flag("root-dir", ROOT_DIRECTORY).rstrip("/") != ROOT_DIRECTORY:
-        yield Refusal(
+        yield Problem(
             f"The directory of kubelet is not {ROOT_DIRECTORY}", "Drain the node, and mount the directory there"
         )
     if host.get_kubelet_setting("cgroup-driver", "cgroupDriver") == "cgroupfs":
@@ -100,10 +100,10 @@ def _import_config(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Impor
             yield ImportedSetting(CONFIG_VARIABLE, {name: value})
 
 
-def check_serving_certificate(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def check_serving_certificate(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     """Check that the new API servers will be able to verify the old kubelet."""
     if not _has_replaceable_certificate(host) and not _has_trusted_certificate(cluster, host):
-        yield Refusal(
+        yield Problem(
             f"The serving certificate of kubelet is neither {SERVING_CERTIFICATE} "
             "nor signed by the CA of the cluster for the address of the node",
             "Approve its CertificateSigningRequest, or remove tlsCertFile and serverTLSBootstrap",
@@ -130,7 +130,7 @@ def _has_trusted_certificate(cluster: KubeadmCluster, host: KubeadmHost) -> bool
     return _x509.is_issued_by(certificate, ca) and host.address in _keys.read_alternative_names(pem)
 
 
-def survey_static_pods(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_static_pods(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     """Keep the user's own static pods running."""
     setting = host.get_kubelet_setting("pod-manifest-path", "staticPodPath") or ""
     directory = setting.rstrip("/")
@@ -139,13 +139,13 @@ def survey_static_pods(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[
             yield ImportedSetting(CONFIG_VARIABLE, {"staticPodPath": MANIFESTS})
             yield from _check_static_pod(file, pod)
     elif directory:
-        yield Refusal(f"kubelet reads static pods from {show(directory)}", f"Move them to {MANIFESTS}")
+        yield Problem(f"kubelet reads static pods from {show(directory)}", f"Move them to {MANIFESTS}")
 
 
-def _check_static_pod(file: str, pod: Mapping[str, Any]) -> Iterator[SurveyFinding]:
+def _check_static_pod(file: str, pod: Mapping[str, Any]) -> Iterator[SurveyResult]:
     name = pod["name"]
     if name in _survey_model.STATIC_PODS:
-        yield Refusal(
+        yield Problem(
             f"{show(file)} is another manifest of {name}, which would start beside the unit",
             f"Move it out of {MANIFESTS}",
         )

@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from .....module_utils._adoption._survey_model import API_SERVER, CONTROLLERS
+from .....module_utils._problem import Problem
 
 CONTROL_PLANE_ROLE = "node-role.kubernetes.io/control-plane"
 
@@ -41,16 +42,9 @@ class Difference:
     what: str
 
 
-@dataclasses.dataclass(frozen=True)
-class Refusal:
-    """Something that prevents the adoption."""
-
-    what: str
-    remedy: str
-
-
-Note = ManualSetting | Difference | Refusal
-SurveyFinding = ImportedSetting | Note
+Note = ManualSetting | Difference | Problem
+"""A Problem is a setting of the cluster that prevents the adoption."""
+SurveyResult = ImportedSetting | Note
 
 
 @dataclasses.dataclass(frozen=True)
@@ -178,4 +172,4 @@ class Proposal:
 
     @property
     def is_refused(self) -> bool:
-        return any(isinstance(note, Refusal) for note in self.notes)
+        return any(isinstance(note, Problem) for note in self.notes)

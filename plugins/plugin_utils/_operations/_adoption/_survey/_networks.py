@@ -8,16 +8,17 @@ from __future__ import annotations
 import ipaddress
 from collections.abc import Iterator, Sequence
 
+from .....module_utils._problem import Problem
 from ...._settings._programs import _host_settings
 from ...._settings._variables import _expressions
 from . import _flannel
-from ._model import Difference, ImportedSetting, KubeadmCluster, Refusal, SurveyFinding
+from ._model import Difference, ImportedSetting, KubeadmCluster, SurveyResult
 
 PODS = "cluster_pod_network"
 LARGE_PREFIX = 16
 
 
-def survey_networks(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_networks(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     pod_networks = cluster.pod_networks
     if not pod_networks:
         chosen = cluster.user_choices.get(PODS)
@@ -34,17 +35,17 @@ def survey_networks(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
         yield from _avoid_overlaps(cluster, ipaddress.IPv4Network(pod_networks[0], strict=False))
 
 
-def _import_networks(variable: str, networks: Sequence[str]) -> Iterator[SurveyFinding]:
+def _import_networks(variable: str, networks: Sequence[str]) -> Iterator[SurveyResult]:
     """Import an IPv4 network, and the IPv6 network that follows it in a dual-stack cluster."""
     if ":" in networks[0]:
-        yield Refusal(
+        yield Problem(
             "IPv6 is the first family of the cluster", "Only clusters with IPv4 as their first family can be adopted"
         )
     for name, network in zip((variable, f"{variable}_ipv6"), networks):
         yield ImportedSetting(name, str(ipaddress.ip_network(network, strict=False)))
 
 
-def _avoid_overlaps(cluster: KubeadmCluster, pods: ipaddress.IPv4Network) -> Iterator[SurveyFinding]:
+def _avoid_overlaps(cluster: KubeadmCluster, pods: ipaddress.IPv4Network) -> Iterator[SurveyResult]:
     """Describe a network that contains hosts or Services, as the defaults of Calico and Cilium may, by a free part.
 
     The CNI assigns the addresses, and the components keep the whole network. So nothing changes for pods.

@@ -9,12 +9,12 @@ import re
 from collections.abc import Iterator
 
 from .....module_utils import _go_flags
-from .....module_utils._problem import show
+from .....module_utils._problem import Problem, show
 from ...._common._formats._unit_arguments import format_scalar
 from ...._observe._preflight._system_checks import SUPPORTED_GLIBC
 from ...._settings import _topology
 from ...._settings._variables import _expressions
-from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, Refusal, SurveyFinding
+from ._model import Difference, ImportedSetting, KubeadmCluster, KubeadmHost, SurveyResult
 
 # What the role node sets. A test compares them.
 SYSCTL_LIMITS = {"fs.inotify.max_user_instances": 8192, "fs.inotify.max_user_watches": 524288}
@@ -29,9 +29,9 @@ _REPLACED_ENVIRONMENT = {"kubelet": r"PATH|KUBELET_\w*ARGS", "containerd": r"PAT
 """For each unit, the environment variables that it may lose."""
 
 
-def survey_node(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_node(cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     if not host.node["ready"]:
-        yield Refusal("The Node is NotReady", "Repair it, or remove it from the cluster")
+        yield Problem("The Node is NotReady", "Repair it, or remove it from the cluster")
     yield ImportedSetting("node_address", host.address)
     is_dual_stack = len(cluster.pod_networks) > 1
     if is_dual_stack:
@@ -64,7 +64,7 @@ def _list_user_taints(host: KubeadmHost) -> list[str]:
     return taints
 
 
-def survey_system(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def survey_system(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     system = host.answer["system"]
     if system["has_swap"] or format_scalar(host.get_kubelet_setting("fail-swap-on", "failSwapOn")) in _go_flags.FALSE:
         yield ImportedSetting("node_keep_swap", value=True)
@@ -81,18 +81,18 @@ def survey_system(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[Surve
             yield ImportedSetting("container_runtime_static", value=True)
 
 
-def check_units(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyFinding]:
+def check_units(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:
     """Check that kubelet and containerd run with the settings in their files, and will keep their environment."""
     for name, replaced in _REPLACED_ENVIRONMENT.items():
         unit = host.answer[name] or {}
         if unit.get("is_outdated"):
-            yield Refusal(
+            yield Problem(
                 f"The configuration of {name} has changed since its start, so it may run with other settings",
                 f"Restart {name}",
             )
         for variable in unit.get("lost_environment", ()):
             if not re.fullmatch(replaced, variable):
-                yield Refusal(
+                yield Problem(
                     f"{name} has the environment variable {show(variable)}, which its new unit would lack",
                     "Set it with Environment in a drop-in that has no ExecStart, or remove it",
                 )

@@ -34,10 +34,10 @@ from . import (
     _proxy,
     _values,
 )
-from ._model import ImportedSetting, KubeadmCluster, KubeadmHost, Proposal, Refusal, SurveyFinding
+from ._model import ImportedSetting, KubeadmCluster, KubeadmHost, Proposal, SurveyResult
 
-ClusterStep = Callable[[KubeadmCluster], Iterator[SurveyFinding]]
-HostStep = Callable[[KubeadmCluster, KubeadmHost], Iterator[SurveyFinding]]
+ClusterStep = Callable[[KubeadmCluster], Iterator[SurveyResult]]
+HostStep = Callable[[KubeadmCluster, KubeadmHost], Iterator[SurveyResult]]
 
 CLUSTER_STEPS: tuple[ClusterStep, ...] = (
     _cluster_settings.survey_identity,
@@ -107,7 +107,7 @@ def propose(answers: Mapping[str, Mapping[str, Any]], user_choices: Mapping[str,
     _inventory, problems = _inventory_check.build_inventory(cluster, proposal.variables)
     for problem in problems:
         place = f"{problem.place}: " if problem.place else ""
-        refusal = Refusal(
+        refusal = Problem(
             f"The collection would refuse the inventory: {place}{problem.what}",
             _choose_remedy(problem),
         )
@@ -137,7 +137,7 @@ def _identify_cluster(
     return None if proposal.is_refused else KubeadmCluster(hosts, user_choices)
 
 
-def _add_findings(proposal: Proposal, findings: Iterable[SurveyFinding], *hosts: str) -> None:
+def _add_findings(proposal: Proposal, findings: Iterable[SurveyResult], *hosts: str) -> None:
     """Add the findings of one step for these hosts, or for the whole cluster if no host is named."""
     try:
         for finding in findings:
@@ -151,7 +151,7 @@ def _add_findings(proposal: Proposal, findings: Iterable[SurveyFinding], *hosts:
         proposal.add_note(_explain_error(error), *hosts)
 
 
-def _check_safe_to_write(setting: ImportedSetting) -> Refusal | None:
+def _check_safe_to_write(setting: ImportedSetting) -> Problem | None:
     """Refuse secrets and templates. Every value passes here on its way from a host into the inventory."""
     place = setting.variable
     if isinstance(setting.value, Mapping):
@@ -159,13 +159,13 @@ def _check_safe_to_write(setting: ImportedSetting) -> Refusal | None:
     remedy = "Remove the setting, and add it to the inventory after the adoption"
     for text in _values.iter_strings(setting.value):
         if _answer.SECRET_PLACEHOLDER in text:
-            return Refusal(f"{place} would have a secret, which the survey does not write", remedy)
+            return Problem(f"{place} would have a secret, which the survey does not write", remedy)
         if not _expressions.is_plain(text):
-            return Refusal(f"{place} would have a text that Ansible evaluates as a template", remedy)
+            return Problem(f"{place} would have a text that Ansible evaluates as a template", remedy)
     return None
 
 
-def _explain_error(error: Exception) -> Refusal:
-    return Refusal(
+def _explain_error(error: Exception) -> Problem:
+    return Problem(
         f"The survey does not understand a setting ({to_one_line(repr(error))})", "Report this, with the output of -v"
     )

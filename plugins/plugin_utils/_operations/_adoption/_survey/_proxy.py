@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from .....module_utils import _settings
 from ...._settings._programs import _host_settings
 from . import _flags, _values, _workloads
-from ._model import ImportedSetting, KubeadmCluster, SurveyFinding
+from ._model import ImportedSetting, KubeadmCluster, SurveyResult
 
 CONFIG_FILE = "/var/lib/kube-proxy/config.conf"
 ZERO_IS_EXPLICIT = (
@@ -29,7 +29,7 @@ UPSTREAM_DEFAULTS = {"healthzBindAddress": "0.0.0.0:10256", "clusterCIDR": ""}
 """The collection changes these. It binds the health port to localhost, but external load balancers may use it."""
 
 
-def survey_kube_proxy(cluster: KubeadmCluster) -> Iterator[SurveyFinding]:
+def survey_kube_proxy(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     daemon_sets = cluster.api["proxy"]
     yield ImportedSetting("cluster_kube_proxy", bool(daemon_sets))
     if not daemon_sets:

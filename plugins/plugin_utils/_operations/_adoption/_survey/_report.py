@@ -13,10 +13,10 @@ from typing import Any
 
 from .....module_utils import _version
 from .....module_utils._adoption._model import ENCRYPTION_SETTING
-from .....module_utils._problem import show_hosts, show_name, strip_unprintable, to_one_line
+from .....module_utils._problem import Problem, show_hosts, show_name, strip_unprintable, to_one_line
 from ...._common._formats._unit_arguments import format_scalar
 from . import _group_vars, _inventory_files, _values
-from ._model import Difference, ManualSetting, Note, Proposal, Refusal
+from ._model import Difference, ManualSetting, Note, Proposal
 
 FILE = "report.md"
 GENERAL_DIFFERENCES = (
@@ -57,7 +57,7 @@ def format_notes(proposal: Proposal, kind: type[Note]) -> list[str]:
 def _format_note(note: Note, hosts: Sequence[str]) -> str:
     if isinstance(note, ManualSetting):
         text = f"Add {note.variable} to the new inventory: {note.reason}."
-    elif isinstance(note, Refusal):
+    elif isinstance(note, Problem):
         text = f"{note.what}. {note.remedy}."
     else:
         text = note.what
@@ -114,7 +114,7 @@ def render_markdown(proposal: Proposal, next_commands: Sequence[str]) -> str:
         imported = _describe_imported_settings(proposal)
         differences += GENERAL_DIFFERENCES
     sections = {
-        "Refused": format_notes(proposal, Refusal),
+        "Refused": format_notes(proposal, Problem),
         "To add by hand": format_notes(proposal, ManualSetting),
         "Carried over": imported,
         "Will differ": differences,

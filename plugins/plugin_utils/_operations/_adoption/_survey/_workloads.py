@@ -9,8 +9,8 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from .....module_utils._problem import show
-from ._model import Difference, KubeadmCluster, Refusal, SurveyFinding
+from .....module_utils._problem import Problem, show
+from ._model import Difference, KubeadmCluster, SurveyResult
 
 HELM_ANNOTATION = "meta.helm.sh/release-name"
 _CONTROLLER_MARK = re.compile(
@@ -56,7 +56,7 @@ def check_pod(
     host_paths: Collection[str] = (),
     imported_paths: Collection[str] = (),
     ignored_names: Collection[str] = (),
-) -> Iterator[SurveyFinding]:
+) -> Iterator[SurveyResult]:
     """Refuse the parts of a pod that the unit of its component would lack.
 
     Args:
@@ -86,7 +86,7 @@ def check_pod(
     }
     for kind, names in unsupported.items():
         for name in names:
-            yield Refusal(
+            yield Problem(
                 f"The pod of {component} has the {kind} {show(name)}, which its unit would lack",
                 "Remove it from the pod",
             )
@@ -98,22 +98,22 @@ def _contains_any(mount_path: str, paths: Iterable[str]) -> bool:
     return any(f"{path}/".startswith(f"{mount_path}/") for path in paths)
 
 
-def check_daemon_sets(cluster: KubeadmCluster, daemon_sets: Sequence[Mapping[str, Any]]) -> Iterator[SurveyFinding]:
+def check_daemon_sets(cluster: KubeadmCluster, daemon_sets: Sequence[Mapping[str, Any]]) -> Iterator[SurveyResult]:
     """Check that a unit on each node can replace the DaemonSets of a component."""
     daemon_set = daemon_sets[0]
     name = show(daemon_set["name"])
     if len(daemon_sets) > 1:
         other_name = show(daemon_sets[1]["name"])
-        yield Refusal(f"The DaemonSets {name} and {other_name} run the same program", "Keep one for all nodes")
+        yield Problem(f"The DaemonSets {name} and {other_name} run the same program", "Keep one for all nodes")
     elif daemon_set["wanted"] != len(cluster.api["nodes"]):
-        yield Refusal(
+        yield Problem(
             f"The DaemonSet {name} does not run on all nodes, but its unit would",
             "Let it run on all nodes, or delete it",
         )
 
     controller = find_controller(daemon_set["marks"])
     if controller:
-        yield Refusal(
+        yield Problem(
             f"A controller manages the DaemonSet {name} ({show(controller)}), "
             "and would bring its pods back beside the units",
             "Detach it from the controller without deleting it, "

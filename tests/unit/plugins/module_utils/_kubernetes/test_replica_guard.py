@@ -45,8 +45,8 @@ def test_second_drain_waits_until_the_first_has_evicted() -> None:
 
 def test_large_workload_is_read_only_up_to_another_ready_pod() -> None:
     api = FakeApi(2000)
-    with build_guard(api).judge(api.pods[0]) as verdict:
-        assert (verdict, api.pages) == (_replica_guard.Verdict(), 2)
+    with build_guard(api).judge(api.pods[0]) as decision:
+        assert (decision, api.pages) == (_replica_guard.EvictionDecision(), 2)
 
 
 class PendingApi(FakeApi):
@@ -96,8 +96,8 @@ def test_last_replica_goes_early_only_if_no_node_will_take_the_other(
     guard = _replica_guard.ReplicaGuard(api, options={"w1": _replica_guard.GuardOptions()}, seconds=150, since=0)
     holds = []
     for _look in range(3):
-        with guard.judge(api.pods[0]) as verdict:
-            holds.append(bool(verdict.hold))
+        with guard.judge(api.pods[0]) as decision:
+            holds.append(bool(decision.hold))
         clock.sleep(100)
     assert holds == [True, waits, False]
 
@@ -120,9 +120,9 @@ def test_pod_of_a_removed_node_is_no_other_replica(monkeypatch: pytest.MonkeyPat
     api: Any = RemovedNodeApi()
     guard = _replica_guard.ReplicaGuard(api, options={"w1": _replica_guard.GuardOptions()}, seconds=150, since=0)
     for _look in range(2):
-        with guard.judge(api.pods[0]) as verdict:
-            assert verdict.hold
+        with guard.judge(api.pods[0]) as decision:
+            assert decision.hold
         clock.sleep(60)
     api.pods[1]["spec"] = {"nodeName": "w2"}
-    with guard.judge(api.pods[0]) as verdict:
-        assert verdict == _replica_guard.Verdict()
+    with guard.judge(api.pods[0]) as decision:
+        assert decision == _replica_guard.EvictionDecision()

@@ -103,9 +103,9 @@ REFUSED = {**TWO, "status": {"conditions": [{"type": "ReplicaFailure", "status":
     ],
 )
 def test_whether_a_replacement_comes(workload: Any, others: list[Any], reason: str, is_final: bool) -> None:
-    obstacle = _replicas.find_obstacle(workload, others, now=NOW, unplaceable=["web-0"]) or _replicas.Obstacle("")
-    assert reason in obstacle.reason
-    assert (bool(obstacle.reason), obstacle.is_final) == (bool(reason), is_final)
+    stall = _replicas.find_stall(workload, others, now=NOW, unplaceable=["web-0"]) or _replicas.Stall("")
+    assert reason in stall.reason
+    assert (bool(stall.reason), stall.is_final) == (bool(reason), is_final)
 
 
 @pytest.mark.parametrize(("seconds", "is_available"), [(0, True), (60, True), (61, False)])

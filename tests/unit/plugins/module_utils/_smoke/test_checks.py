@@ -69,19 +69,19 @@ def isolated_master(query: _dns.DnsQuery) -> str:
 
 def test_other_master_shows_that_this_one_is_broken() -> None:
     outcome = run("network", isolated_master)
-    assert [finding.nodes for finding in outcome.findings] == [("m1",)]
+    assert [finding.hosts for finding in outcome.findings] == [("m1",)]
     # This master could ask no other client.
     assert outcome.nodes == []
 
 
 def test_network_that_fails_from_all_masters_is_one_finding() -> None:
     outcome = run("network", isolated_master, proxy=_client.KubernetesError("no answer"))
-    assert [finding.nodes for finding in outcome.findings] == [tuple(NODES)]
+    assert [finding.hosts for finding in outcome.findings] == [tuple(NODES)]
 
 
 def test_node_without_services_is_left_out_of_later_checks() -> None:
     outcome = run("services", lambda query: "no answer" if query.address == "w1" and not query.tcp else "")
-    assert [finding.nodes for finding in outcome.findings] == [("w1",)]
+    assert [finding.hosts for finding in outcome.findings] == [("w1",)]
     assert outcome.nodes == ["m1", "m2"]
 
 
@@ -92,5 +92,5 @@ def test_cluster_without_dns(required: bool, state: str) -> None:
 
 def test_master_without_a_route_to_services_fails_and_stays_in_later_checks() -> None:
     outcome = run("services", lambda query: "Network is unreachable" if query.address == "10.96.0.7" else "")
-    assert [(finding.nodes, "no route" in finding.cause) for finding in outcome.findings] == [(("m1",), True)]
+    assert [(finding.hosts, "no route" in finding.remedy) for finding in outcome.findings] == [(("m1",), True)]
     assert outcome.nodes == NODES

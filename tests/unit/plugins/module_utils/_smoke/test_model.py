@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import (
-    CheckOutcome,
-    SmokeFinding,
-    merge_findings,
-)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, Finding
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CheckOutcome, merge_findings
 
 
 def test_equal_findings_of_several_nodes_are_one() -> None:
     findings = [
-        SmokeFinding(("w2",), "slow", "disk"),
-        SmokeFinding(("w3",), "slow", "network"),
-        SmokeFinding(("w1",), "slow", "disk"),
+        Finding(ERROR, "slow", "disk", ("w2",)),
+        Finding(ERROR, "slow", "network", ("w3",)),
+        Finding(ERROR, "slow", "disk", ("w1",)),
     ]
     assert merge_findings(findings) == [
-        SmokeFinding(("w1", "w2"), "slow", "disk"),
-        SmokeFinding(("w3",), "slow", "network"),
+        Finding(ERROR, "slow", "disk", ("w1", "w2")),
+        Finding(ERROR, "slow", "network", ("w3",)),
     ]
 
 
@@ -25,6 +22,6 @@ def test_a_finding_fails_a_check_whatever_else_it_says() -> None:
     outcomes = [
         CheckOutcome([], ""),
         CheckOutcome([], "", skipped=True),
-        CheckOutcome([], "", [SmokeFinding((), "a", "b")], skipped=True),
+        CheckOutcome([], "", [Finding(ERROR, "a", "b")], skipped=True),
     ]
     assert [outcome.state for outcome in outcomes] == ["passed", "skipped", "failed"]

@@ -70,14 +70,14 @@ def test_blame(
     expected: list[tuple[tuple[str, ...], str]],
 ) -> None:
     findings, broken = verdict.judge_network(observed(nodes, fails, kinds))
-    assert [(finding.nodes, finding.cause) for finding in findings] == expected
+    assert [(finding.hosts, finding.remedy) for finding in findings] == expected
     assert bool(broken) == bool(expected)
     assert broken <= {node for named, _cause in expected for node in named}
 
 
 def test_without_a_working_path_no_single_node_is_blamed() -> None:
     (finding,), broken = verdict.judge_network(observed(FIVE, lambda path: path.source != path.target, ALL))
-    assert finding.nodes == tuple(FIVE)
+    assert finding.hosts == tuple(FIVE)
     assert broken == set(FIVE) - {"m1"}
 
 
@@ -86,7 +86,7 @@ def test_path_from_another_master_puts_the_blame_on_this_one() -> None:
         NetworkPath("m2", "w1", from_host=True): []
     }
     (finding,), broken = verdict.judge_network(results)
-    assert finding.nodes == ("m1",)
+    assert finding.hosts == ("m1",)
     assert broken == {"m1"}
 
 
@@ -104,9 +104,9 @@ def test_services_tell_kube_proxy_from_the_bridge() -> None:
     proxy, bridge = verdict.judge_services(
         any_node={"m1": [], "w1": [TCP, UDP], "w2": []}, same_node={"m1": [], "w1": [TCP, UDP], "w2": [UDP]}
     )
-    assert (proxy.nodes, bridge.nodes) == (("w1",), ("w2",))
-    assert "bridge-nf-call-iptables" in bridge.cause
-    assert "bridge-nf-call-iptables" not in proxy.cause
+    assert (proxy.hosts, bridge.hosts) == (("w1",), ("w2",))
+    assert "bridge-nf-call-iptables" in bridge.remedy
+    assert "bridge-nf-call-iptables" not in proxy.remedy
     assert UDP in bridge.what
 
 
@@ -135,5 +135,5 @@ def test_services_tell_kube_proxy_from_the_bridge() -> None:
 )
 def test_dns(clients: dict[str, dict[str, str]], servers: dict[str, str], named: tuple[str, ...], cause: str) -> None:
     (finding,) = verdict.judge_dns(clients=clients, servers=servers)
-    assert finding.nodes == named
-    assert cause in finding.cause
+    assert finding.hosts == named
+    assert cause in finding.remedy

@@ -33,8 +33,8 @@ def test_missing_and_not_ready_nodes_are_named_and_left_out() -> None:
     nodes = [node("m1"), node("w1", ready="False"), node("w2", ready="Unknown"), node("foreign", ready="False")]
     outcome = select(nodes, wanted=["m1", "w1", "w2", "w3"])
     assert outcome.nodes == ["m1"]
-    assert [finding.nodes for finding in outcome.findings] == [("w1",), ("w2",), ("w3",)]
-    assert len({finding.cause for finding in outcome.findings}) == 3
+    assert [finding.hosts for finding in outcome.findings] == [("w1",), ("w2",), ("w3",)]
+    assert len({finding.remedy for finding in outcome.findings}) == 3
 
 
 @pytest.mark.parametrize(("cordoned", "chosen"), [(False, ["m1"]), (True, ["m1", "w1"])])
@@ -82,8 +82,8 @@ def test_cause_of_a_pod_that_does_not_start(status: dict[str, Any], warning: str
     finding = _node_findings.explain_pod_failure(
         {"metadata": {"name": "a"}, "spec": {"nodeName": "w1"}, "status": status}, events=events
     )
-    assert finding.nodes == ("w1",)
-    assert cause in finding.cause
+    assert finding.hosts == ("w1",)
+    assert cause in finding.remedy
     assert warning in finding.what
 
 
@@ -98,4 +98,4 @@ def test_cause_of_a_pod_that_does_not_start(status: dict[str, Any], warning: str
 )
 def test_cause_of_logs_and_exec(logs: str, execute: str, cause: str) -> None:
     (finding,) = _node_findings.judge_kubelet_access("w1", logs=logs, execute=execute)
-    assert cause in finding.cause
+    assert cause in finding.remedy

@@ -32,7 +32,7 @@ def test_verdict(
     case: _scheduler_findings.SchedulingCase, pod: dict[str, Any], decided: bool, named: list[tuple[str, ...]]
 ) -> None:
     assert _scheduler_findings.is_decided(case, pod) == decided
-    assert [finding.nodes for finding in _scheduler_findings.judge_placement(case, pod)] == named
+    assert [finding.hosts for finding in _scheduler_findings.judge_placement(case, pod)] == named
 
 
 @pytest.mark.parametrize(

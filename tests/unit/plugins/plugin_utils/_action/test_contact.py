@@ -17,7 +17,7 @@ import pytest
 from ansible import constants, errors
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _contact, _host_action, _ssh_login
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactFailure
 
 RECORDED = json.loads((Path(__file__).parent / "fixtures/first_contact.json").read_text(encoding="utf-8"))
 EXPECTED = {
@@ -157,7 +157,7 @@ def test_command_logs_in_like_ansible(options: dict[str, Any], arguments: list[s
 
 def test_refusal_ends_with_one_report_of_limited_length() -> None:
     for number in range(300):
-        _contact.remember(f"../w{number}", ContactProblem(f"cause {number % 10}", "Do this", f"ssh w{number}"))
+        _contact.remember(f"../w{number}", ContactFailure(f"cause {number % 10}", "Do this", f"ssh w{number}"))
     message = _contact.add_report(_contact.add_report("Refused."))
     assert message.splitlines()[:2] == ["Refused.", _contact.HEADING]
     assert message.count(_contact.HEADING) == 1

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _contact
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactFailure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _run_report
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._run_report import Failure, Started
 
@@ -212,7 +212,7 @@ def test_which_messages_have_a_remedy(action: str, result: Mapping[str, Any], ex
     assert _run_report.has_remedy(action, result) is expected
 
 
-NEW_KEY = ContactProblem("its key is new", "Accept it", "ssh m3 true")
+NEW_KEY = ContactFailure("its key is new", "Accept it", "ssh m3 true")
 REPORT = _contact.format_report({"m3": NEW_KEY})
 DENIED = Failure("m3", "Observe", f"Task failed: {NEW_KEY}", is_unreachable=True)
 AGAIN = "Next: remove the cause, then run the same command again."

@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import dataclasses
-
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CheckOutcome, SmokeFinding
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, Finding
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CheckOutcome
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _smoke_report
 
 
 def test_texts_of_a_host_cannot_control_the_terminal() -> None:
     text = "a\x1b[2J\npassed"
     outcome = _smoke_report.parse(
-        {"outcome": dataclasses.asdict(CheckOutcome([text], text, [SmokeFinding((text,), text, text)]))}
+        {"outcome": CheckOutcome([text], text, [Finding(ERROR, text, text, (text,))]).to_dict()}
     )
     assert all(line.isprintable() for line in _smoke_report.format_report({"network": outcome}))
 
@@ -23,7 +22,7 @@ def test_failed_module_fails_its_check_and_leaves_no_node() -> None:
 
 
 def test_report_of_a_thousand_findings_fits_on_a_screen() -> None:
-    findings = [SmokeFinding((f"w{number}", "m1"), f"error {number}", "cause") for number in range(1000)]
+    findings = [Finding(ERROR, f"error {number}", "cause", (f"w{number}", "m1")) for number in range(1000)]
     lines = _smoke_report.format_report({"network": CheckOutcome([], "", findings)})
     assert len(lines) < 20
     assert "995 more" in lines[-1]

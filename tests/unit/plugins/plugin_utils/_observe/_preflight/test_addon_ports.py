@@ -6,12 +6,9 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._manifests_plan import ObjectIdentity
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, WARNING
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _addon_ports
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
-    PreflightFacts,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import PreflightFacts
 from tests.unit.plugins.plugin_utils._settings.test_topology import fact
 
 ADDRESSES = {"addons_load_balancer_addresses": ["192.0.2.240-192.0.2.249"]}

@@ -41,7 +41,7 @@ def problems(
     observation: dict[str, Any], *, kinds: tuple[str, ...] = ("node", "worker", "containerd"), **required: Any
 ) -> list[str]:
     return [
-        one.text
+        one.what
         for one in _fitness.check_requirements(observation, kinds=kinds, requirements={**REQUIREMENTS, **required})
     ]
 

@@ -23,7 +23,7 @@ from tests.unit.plugins.plugin_utils._settings.test_topology import fact
 )
 def test_what_cannot_change(name, etcd, expected):
     found = [
-        one.text
+        one.what
         for one in _immutable.check_identity(
             PreflightFacts({}, {}), {"name": name}, {**observations.built_as("m1", "192.0.2.1"), "etcd": etcd}
         )

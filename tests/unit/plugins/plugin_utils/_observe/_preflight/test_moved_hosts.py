@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _moved_hosts
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import ERROR, PreflightFacts
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import PreflightFacts
 
 DOWN = {"etcd": {"quorum": False}}
 HEALTHY = {"etcd": {"quorum": True}}
@@ -33,7 +34,7 @@ def check(members, *, restores=False):
 def test_only_restore_goes_on_without_a_quorum(members, advice):
     (finding,) = check(members)
     assert finding.severity is ERROR
-    assert advice in finding.text
+    assert advice in finding.what
     assert check(members, restores=True) == []
 
 

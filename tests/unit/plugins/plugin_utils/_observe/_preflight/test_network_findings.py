@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
     PreflightFacts,
     combine_host_checks,
 )
@@ -80,7 +80,7 @@ def observed(*addresses, **network):
 def test_findings_about_a_master(settings, observation, words):
     facts = PreflightFacts(fact(**settings), {"m1": observation})
     found = [
-        (one.severity, one.hosts, words in one.text)
+        (one.severity, one.hosts, words in one.what)
         for one in (*OF_HOSTS(facts), *_network_findings.check_virtual_address(facts))
     ]
     assert found == ([(ERROR, ("m1",), True)] if words else [])
@@ -113,6 +113,6 @@ def test_new_node_needs_a_subnet_beside_the_larger_ones(subnets, newcomer, is_re
     topology = {**fact(), "nodes": ["a", "b", "c"], "room_for_nodes": 4, "networks": {"pods": "10.244.0.0/23"}}
     nodes = {name: {"node": {"spec": {"podCIDR": subnet}}} for name, subnet in zip("ab", subnets, strict=True)}
     findings = _network_findings.check_room(PreflightFacts(topology, {**nodes, "c": newcomer}))
-    assert [(one.severity, "room for 2 nodes, but there are 3" in one.text) for one in findings] == [
+    assert [(one.severity, "room for 2 nodes, but there are 3" in one.what) for one in findings] == [
         (ERROR, True)
     ] * is_refused

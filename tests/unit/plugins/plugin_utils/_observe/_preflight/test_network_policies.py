@@ -6,12 +6,9 @@ import dataclasses
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, WARNING
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _network_policies
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
-    PreflightFacts,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import PreflightFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology
 from tests.unit.plugins.plugin_utils._settings.test_topology import fact, inventory
 
@@ -93,7 +90,7 @@ def test_enforcement_begins_only_where_it_changes_no_connection(settings, usual,
 def test_policies_without_effect_are_named(settings, observations, run, expected):
     findings = list(_network_policies.check_policies(PreflightFacts(fact(**settings), observations, **run)))
     assert [finding.severity for finding in findings] == expected
-    assert all("shop/deny" in finding.text for finding in findings)
+    assert all("shop/deny" in finding.what for finding in findings)
 
 
 @pytest.mark.parametrize(

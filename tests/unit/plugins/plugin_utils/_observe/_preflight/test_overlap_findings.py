@@ -7,12 +7,9 @@ import ipaddress
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _netlink, _overlaps
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, WARNING
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _overlap_findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
-    PreflightFacts,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import PreflightFacts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network._network import SETTINGS_FILE
 from tests import observations
 
@@ -58,8 +55,8 @@ def check(*lines, components=(), is_own=False, **facts):
 )
 def test_overlap_stops_a_new_cluster_and_warns_a_running_one(line, variable):
     [error] = check(line, witnesses={"m1": {SETTINGS_FILE: ""}})
-    assert (error.severity, error.hosts, error.text.split()[0]) == (ERROR, ("w1",), variable)
-    assert error.text.count(line.split()[-1]) == 1
+    assert (error.severity, error.hosts, error.what.split()[0]) == (ERROR, ("w1",), variable)
+    assert error.what.count(line.split()[-1]) == 1
     for cluster in ({"components": ["kubelet"]}, {"witnesses": {"m1": {SETTINGS_FILE: "{}"}}}, {"restores": True}):
         assert [finding.severity for finding in check(line, **cluster)] == [WARNING]
 

@@ -5,12 +5,9 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _system
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, WARNING
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _proxy_findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
-    PreflightFacts,
-)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import PreflightFacts
 
 PROXY = "LANG=C.UTF-8\nHTTPS_PROXY=http://anna:hunter2@proxy:3128\n"
 TOPOLOGY = {
@@ -43,7 +40,7 @@ def check(name, environment, *, applies_inventory=True):
 )
 def test_traffic_of_the_cluster_through_the_proxy_stops_site(name, environment, lacking):
     [finding] = check(name, environment)
-    assert (finding.severity, f"lacks {lacking}" in finding.text) == (ERROR, True)
+    assert (finding.severity, f"lacks {lacking}" in finding.what) == (ERROR, True)
     assert [one.severity for one in check(name, environment, applies_inventory=False)] == [WARNING]
 
 

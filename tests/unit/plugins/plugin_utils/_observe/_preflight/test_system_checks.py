@@ -7,10 +7,9 @@ import ipaddress
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _network, _system
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, WARNING
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _system_checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
-    WARNING,
     PreflightFacts,
     combine_host_checks,
 )
@@ -97,7 +96,7 @@ LOCAL_RESOLVER = {"resolver": {"path": "/etc/resolv.conf", "loopback": "127.0.0.
 )
 def test_error_on_a_new_host_is_a_warning_on_a_running_one(system, cause):
     [new], [running] = findings(system), findings(system, observed=RUNNING)
-    assert (cause in new.text, new.severity, running.text, running.severity) == (True, ERROR, new.text, WARNING)
+    assert (cause in new.what, new.severity, running.what, running.severity) == (True, ERROR, new.what, WARNING)
 
 
 @pytest.mark.parametrize(
@@ -133,12 +132,12 @@ def test_all_findings_come_at_once():
 
 def test_taken_port_stops_a_worker_that_becomes_a_master():
     [found] = findings(listener(6443), observed=observations.built_as("w1", ADDRESS))
-    assert (found.severity, "port 6443 is in use" in found.text) == (ERROR, True)
+    assert (found.severity, "port 6443 is in use" in found.what) == (ERROR, True)
 
 
 @pytest.mark.parametrize(("glibc", "severities"), [("2.28", [ERROR]), ("2.34", [WARNING]), ("2.35", []), ("", [])])
 def test_old_glibc_needs_the_static_containerd(glibc, severities):
-    assert [one.severity for one in findings({"glibc": glibc}) if "container_runtime_static" in one.text] == severities
+    assert [one.severity for one in findings({"glibc": glibc}) if "container_runtime_static" in one.what] == severities
     assert findings({"glibc": glibc}, kinds=[*KINDS, "static_containerd"]) == []
 
 
@@ -147,7 +146,7 @@ def test_old_glibc_may_suit_another_build():
 
 
 def test_texts_of_a_host_cannot_control_the_terminal():
-    assert findings(cni("0\x1b[2J\n.conf"))[0].text.isprintable()
+    assert findings(cni("0\x1b[2J\n.conf"))[0].what.isprintable()
 
 
 def test_other_cni_is_a_problem_only_for_a_network_of_the_collection():
@@ -228,7 +227,7 @@ def test_nm_cloud_setup_is_reported_while_it_is_enabled_and_not_masked(tmp_path)
 def test_fapolicyd_refuses_a_new_host_and_warns_of_a_running_one(observed, severity, kinds):
     [found] = findings({"fapolicyd_rules": ["deny perm=execute all : all"]}, observed=observed, kinds=kinds)
     assert found.severity == severity
-    assert "fapolicyd has no rule that lets the programs in /opt/quorate run" in found.text
+    assert "fapolicyd has no rule that lets the programs in /opt/quorate run" in found.what
 
 
 @pytest.mark.parametrize(

@@ -25,4 +25,4 @@ def test_warning(running, wanted, expected):
     observations = {f"m{number}": {"token_issuers": issuers} for number, issuers in enumerate(running)}
     topology = {"masters": list(observations), "api": {"token_issuers": wanted}}
     findings = _token_findings.check(PreflightFacts(topology, observations))
-    assert [expected in finding.text for finding in findings] == ([True] if expected else [])
+    assert [expected in finding.what for finding in findings] == ([True] if expected else [])

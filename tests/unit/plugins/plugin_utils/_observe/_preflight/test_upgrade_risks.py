@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _upgrade_risks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _schema_checks
@@ -51,7 +52,7 @@ CASES = {
 
 @pytest.mark.parametrize(("given", "expected"), CASES.values(), ids=CASES)
 def test_only_what_fails_the_upgrade_is_an_error(given, expected):
-    assert [(one.name, one.is_error) for one in _upgrade_risks.find_obstacles(facts(**given))] == expected
+    assert [(one.name, one.severity is ERROR) for one in _upgrade_risks.run_checks(facts(**given))] == expected
 
 
 @pytest.mark.parametrize(
@@ -76,8 +77,8 @@ def test_dropped_settings(variable, value, fatal):
 def test_report_is_short_and_printable_and_accepts_only_what_is_named(shows_all, count):
     pods = [POD | {"pod": f"a/{number}", "cause": "\x1b[2J\n"} for number in range(100)]
     given = facts(refused_pods=pods, strict_nodes=["w1"])
-    lines, obstacles = _upgrade_risks.build_report(given, accepted=["pod:a/1"], shows_all=shows_all)
-    assert (len(obstacles), sum("[pod:" in line for line in lines)) == (99, count)
+    lines, findings = _upgrade_risks.build_report(given, accepted=["pod:a/1"], shows_all=shows_all)
+    assert (len(findings), sum("[pod:" in line for line in lines)) == (99, count)
     assert all(line.isprintable() for line in lines)
 
 

@@ -8,7 +8,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption._mode
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption import _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records._document import Document
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _adoption_findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Category
 
 OWNERS = {"k": "kubeadm", "m": "moving", "c": "collection"}
 DRILLED = Document(backup={"time": 110, "keys": True}, drill={"time": 120, "begun": 115})
@@ -142,11 +142,11 @@ def test_last_step_goes_on_without_a_lost_master_and_reaches_it_later():
     ("records", "kinds"),
     [
         ([""], []),
-        (['{"stage": "adopted"}', ""], [Kind.ON_TRIAL]),
-        (['{"stage": "adopted"}', '{"stage": "returning"}'], [Kind.HALF_ADOPTED]),
-        (['{"stage": "finishing"}'], [Kind.UNFINISHED_ADOPTION]),
-        *(([text], [Kind.HALF_ADOPTED]) for text in ("{", "[]", '{"stage": []}')),
+        (['{"stage": "adopted"}', ""], [Category.ON_TRIAL]),
+        (['{"stage": "adopted"}', '{"stage": "returning"}'], [Category.HALF_ADOPTED]),
+        (['{"stage": "finishing"}'], [Category.UNFINISHED_ADOPTION]),
+        *(([text], [Category.HALF_ADOPTED]) for text in ("{", "[]", '{"stage": []}')),
     ],
 )
 def test_witness_tells_of_the_earliest_stage(records, kinds):
-    assert [one.kind for one in _adoption_findings.check_adoption(records)] == kinds
+    assert [one.category for one in _adoption_findings.check_adoption(records)] == kinds

@@ -14,6 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._mode
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import StatusSettings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 
 from .examples import NETWORK, facts
 
@@ -36,7 +37,7 @@ ONE_SILENT = {"symptoms": {DNS: ProbeResult((Symptom("dns-1", SILENT, kind="pod"
 def judge(dns, *, policies=(), **changes):
     dns = {**HEALTHY, **dns}
     found = _findings.run_checks(facts(hosts={"w1": {"dns": dns}, "m1": {"policies": policies}}, **changes))
-    return [f"{finding.check} {finding.state}" for finding in found if finding.category == "dns"]
+    return [f"{finding.name} {get_state(finding)}" for finding in found if finding.category == "dns"]
 
 
 @pytest.mark.parametrize(
@@ -93,8 +94,8 @@ def test_coredns_without_external_names(node, cluster, expected):
     symptom = Symptom("dns-1", "SERVFAIL", is_serious=True, kind="pod", name="dns-1", node="w1")
     api = {"symptoms": {EXTERNAL_DNS: ProbeResult((symptom,))}}
     found = _findings.run_checks(facts(hosts={"m1": {"dns": HEALTHY}, "w1": {"dns": node}}, api=api, **cluster))
-    found = [finding for finding in found if finding.check == "external_names"]
+    found = [finding for finding in found if finding.name == "external_names"]
     assert len(found) == len(expected)
     for finding, (state, verb) in zip(found, expected):
         assert finding.what.startswith("CoreDNS on w1 resolves no external name (SERVFAIL), although m1 does")
-        assert (finding.state, verb in finding.command) == (state, True)
+        assert (get_state(finding), verb in finding.remedy) == (state, True)

@@ -15,7 +15,7 @@ def test_damaged_member_is_one_finding() -> None:
     found = _findings.run_checks(facts(hosts={"m3": DAMAGED}, members={"m3": {"healthy": False}}))
     (finding,) = [one for one in found if one.category == "etcd"]
     assert finding.what == "the etcd data on m3 is damaged: panic: invalid database; no further member may fail"
-    assert finding.command.endswith("maintain_etcd -e etcd_corrupt_member=m3")
+    assert finding.remedy.endswith("maintain_etcd -e etcd_corrupt_member=m3")
 
 
 @pytest.mark.parametrize(("names", "playbook"), [(["m3"], "site"), (["m2", "m3"], "restore")])
@@ -23,8 +23,8 @@ def test_without_quorum_restore_is_named(names: list[str], playbook: str) -> Non
     down = facts(
         hosts=dict.fromkeys(names, DAMAGED), etcd={"problem": "no quorum"}, servers=dict.fromkeys(MASTERS, "no answer")
     )
-    finding = next(one for one in _findings.run_checks(down) if one.check == "etcd_data")
-    assert f"quorate.kubernetes.{playbook}" in finding.command
+    finding = next(one for one in _findings.run_checks(down) if one.name == "etcd_data")
+    assert f"quorate.kubernetes.{playbook}" in finding.remedy
     assert "playbook restore" in finding.what
 
 
@@ -46,5 +46,5 @@ STOPPED = {"units": {"etcd": "inactive"}}
 def test_recovery_that_loses_least_is_named(hosts: list[dict], options: list[str]) -> None:
     servers = dict.fromkeys(MASTERS, "no answer")
     down = facts(hosts=dict(zip(MASTERS, hosts)), etcd={"problem": "no quorum"}, servers=servers)
-    commands = [one.command for one in _findings.run_checks(down)]
+    commands = [one.remedy for one in _findings.run_checks(down)]
     assert [command.split()[-1] for command in commands if ".restore" in command] == options

@@ -12,7 +12,8 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactProblem
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, NOTE, Finding, Severity
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactFailure
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _backups, _findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import (
     ApiServerState,
@@ -24,9 +25,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     VxlanTunnel,
     find_newest_backup_time,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import StatusFinding
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _rotation_repair
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Finding, Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Category
 
 from .examples import DAY, MASTERS, NOW, UNREACHABLE, facts, host
 
@@ -40,7 +41,7 @@ def units(kinds: list[str], **changes: str) -> dict[str, Any]:
 
 def shown(changes: dict[str, Any]) -> list[str]:
     """Each finding as its first letter, its category and what is wrong."""
-    return [f"{one.state[0]} {one.category}: {one.what}" for one in _findings.run_checks(facts(**changes))]
+    return [f"{get_state(one)[0]} {one.category}: {one.what}" for one in _findings.run_checks(facts(**changes))]
 
 
 def test_healthy_cluster_has_no_findings() -> None:
@@ -305,28 +306,28 @@ def test_master_with_an_empty_disk_is_one_finding_with_its_repair(node):
         nodes={"m2": node},
     )
     [one] = _findings.run_checks(cluster)
-    assert (one.state, one.hosts, one.check) == ("broken", ("m2",), "wiped_hosts")
+    assert (get_state(one), one.hosts, one.name) == ("broken", ("m2",), "wiped_hosts")
     assert {one.category, *one.also} == {"etcd", "api", "nodes"}
     assert "no further member may fail" in one.what
-    assert one.command.endswith("quorate.kubernetes.site")
+    assert one.remedy.endswith("quorate.kubernetes.site")
 
 
 def test_worker_with_an_empty_disk_is_not_taken_for_a_new_one():
     [one] = _findings.run_checks(facts(hosts={"w2": EMPTY}, nodes={"w2": NOT_READY}))
-    assert (one.state, one.category, one.also, one.check) == ("broken", "nodes", (), "wiped_hosts")
+    assert (get_state(one), one.category, one.also, one.name) == ("broken", "nodes", (), "wiped_hosts")
 
 
 def test_node_of_kubeadm_that_is_not_ready_has_not_lost_its_disk():
     cluster = facts(hosts={"w2": {**EMPTY, "has_other_installation": True}}, nodes={"w2": NOT_READY})
     [one] = _findings.run_checks(cluster)
-    assert (one.state, one.hosts, one.check) == ("broken", ("w2",), "nodes_ready")
+    assert (get_state(one), one.hosts, one.name) == ("broken", ("w2",), "nodes_ready")
 
 
 def test_hosts_of_kubeadm_are_sent_to_the_adoption():
     foreign = {**EMPTY, "has_other_installation": True}
     for hosts in ({"w2": foreign}, dict.fromkeys(facts().hosts, foreign)):
         [one] = _findings.run_checks(facts(hosts=hosts))
-        assert (set(one.hosts), one.command.split()[-1]) == (set(hosts), "quorate.kubernetes.adopt_survey")
+        assert (set(one.hosts), one.remedy.split()[-1]) == (set(hosts), "quorate.kubernetes.adopt_survey")
 
 
 def test_nodes_and_inventory_are_compared() -> None:
@@ -358,7 +359,7 @@ def test_fresh_hosts_are_one_finding() -> None:
 def test_limit_to_an_empty_host_says_nothing_about_the_rest_of_the_cluster():
     cluster = facts(hosts={"w2": EMPTY})
     [one] = _findings.run_checks(dataclasses.replace(cluster, hosts={"w2": cluster.hosts["w2"]}))
-    assert (one.state, one.what) == ("broken", "nothing is installed on w2")
+    assert (get_state(one), one.what) == ("broken", "nothing is installed on w2")
 
 
 def test_run_with_a_limit_does_not_call_the_masters_broken() -> None:
@@ -369,7 +370,7 @@ def test_run_with_a_limit_does_not_call_the_masters_broken() -> None:
         api=dataclasses.replace(everything.api, problem="no master is reachable", servers={}, nodes={}, addons=()),
         etcd=EtcdState(problem="no etcd node is reachable"),
     )
-    assert {one.state for one in _findings.run_checks(limited)} == {"warning"}
+    assert {get_state(one) for one in _findings.run_checks(limited)} == {"warning"}
 
 
 @pytest.mark.parametrize(
@@ -388,7 +389,7 @@ def test_run_with_a_limit_does_not_call_the_masters_broken() -> None:
     ],
 )
 def test_each_finding_has_a_command(changes: dict[str, Any], command: str) -> None:
-    assert [one.command for one in _findings.run_checks(facts(**changes))] == [command]
+    assert [one.remedy for one in _findings.run_checks(facts(**changes))] == [command]
 
 
 def test_no_command_connects_to_a_host_that_is_not_in_the_inventory() -> None:
@@ -396,7 +397,7 @@ def test_no_command_connects_to_a_host_that_is_not_in_the_inventory() -> None:
         MemberState(name, healthy=name != "evil.example", leader=name == "m1") for name in (*MASTERS, "evil.example")
     )
     servers = {**dict.fromkeys(MASTERS, ApiServerState("1.37.1")), "evil.example": ApiServerState("", "no answer")}
-    commands = [one.command for one in _findings.run_checks(facts(etcd={"members": members}, api={"servers": servers}))]
+    commands = [one.remedy for one in _findings.run_checks(facts(etcd={"members": members}, api={"servers": servers}))]
     assert "ssh root@m1 journalctl --unit=etcd --lines=50" in commands
     assert not any(command.startswith("ssh evil") for command in commands)
 
@@ -421,7 +422,7 @@ def test_rotation_of_everything_is_continued_as_a_whole() -> None:
     findings = _findings.run_checks(
         facts(rotations=("kubernetes", "etcd", "front_proxy", "encryption", "service_account"))
     )
-    assert {finding.command.split()[-1] for finding in findings} == {"quorate.kubernetes.rotate_all"}
+    assert {finding.remedy.split()[-1] for finding in findings} == {"quorate.kubernetes.rotate_all"}
 
 
 def test_members_with_a_dropped_ca_lead_to_rotate_ca_and_not_to_a_lost_quorum() -> None:
@@ -431,8 +432,8 @@ def test_members_with_a_dropped_ca_lead_to_rotate_ca_and_not_to_a_lost_quorum() 
     [finding] = _findings.run_checks(
         facts(cut_off=(cut_off,), etcd={"problem": "unknown ca", "members": ()}, servers=dict.fromkeys(MASTERS, "500"))
     )
-    assert (finding.state, finding.category, finding.hosts) == ("broken", "etcd", tuple(MASTERS))
-    assert finding.command.endswith("quorate.kubernetes.rotate_ca")
+    assert (get_state(finding), finding.category, finding.hosts) == ("broken", "etcd", tuple(MASTERS))
+    assert finding.remedy.endswith("quorate.kubernetes.rotate_ca")
 
 
 def tunnels(**of_first: Any) -> dict[str, Any]:
@@ -602,11 +603,13 @@ def test_drift_and_the_network_of_pods(changes: dict[str, Any], expected: list[s
 
 
 @pytest.mark.parametrize(
-    ("state", "category", "also"), [("unknown", "api", ()), ("broken", "apis", ()), ("broken", "api", ("apis",))]
+    ("severity", "category", "also"), [(NOTE, "api", ()), (ERROR, "apis", ()), (ERROR, "api", ("apis",))]
 )
-def test_finding_that_the_report_would_miss_is_an_error(state: str, category: str, also: tuple[str, ...]) -> None:
+def test_finding_that_the_report_would_miss_is_an_error(
+    severity: Severity, category: str, also: tuple[str, ...]
+) -> None:
     with pytest.raises(ValueError, match="what is wrong"):
-        StatusFinding(state, category, "what is wrong", "command", also=also)
+        _findings.validate(Finding(severity, "what is wrong", "command", category=category, also=also))
 
 
 @pytest.mark.parametrize(("room", "warns"), [(8, False), (7, True), (0, False)])
@@ -674,7 +677,7 @@ def test_etcd_for_events(others, m3, servers, expected):
         for name, one in found.topology["hosts"].items()
     }
     found = _findings.run_checks(dataclasses.replace(found, topology={**found.topology, "hosts": hosts}))
-    assert [f"{one.state[0]} {one.category}: {one.what}".partition(". ")[0] for one in found] == expected
+    assert [f"{get_state(one)[0]} {one.category}: {one.what}".partition(". ")[0] for one in found] == expected
 
 
 @pytest.mark.parametrize(
@@ -752,7 +755,7 @@ def test_uploads_of_members(host, remote, expected):
     usual = {"path": "b/c", "snapshot": name_snapshot(DAY), "problem": "", "uploads": {"m2": name_snapshot(DAY)}}
     found = facts(hosts={"m2": host})
     found = dataclasses.replace(found, topology={**found.topology, "remote": {**usual, **remote}})
-    assert sorted(f"{one.state[0]} {one.what}" for one in _findings.run_checks(found)) == expected
+    assert sorted(f"{get_state(one)[0]} {one.what}" for one in _findings.run_checks(found)) == expected
 
 
 @pytest.mark.parametrize(
@@ -824,21 +827,21 @@ def test_policies_without_an_engine():
 @pytest.mark.parametrize(
     ("kind", "changes", "category"),
     [
-        pytest.param(Kind.OLDER_TOKEN, {}, "inventory", id="token"),
+        pytest.param(Category.OLDER_TOKEN, {}, "inventory", id="token"),
         pytest.param(
-            Kind.RUNNING_HOST,
+            Category.RUNNING_HOST,
             {"etcd": {"members": (MemberState("m1", leader=True), *map(MemberState, ("m2", "m3", "m4")))}},
             "inventory",
             id="member",
         ),
         pytest.param(
-            Kind.OLDER_KEYS,
+            Category.OLDER_KEYS,
             {"rotations": ("encryption", "etcd"), "authorities": {"etcd": NOW - DAY}},
             "keys",
             id="old pki",
         ),
         pytest.param(
-            Kind.OTHER_AUTHORITIES,
+            Category.OTHER_AUTHORITIES,
             {"api": {"servers": NO_ANSWER, "nodes": {}, "addons": ()}},
             "keys",
             id="refused by the API",
@@ -846,9 +849,9 @@ def test_policies_without_an_engine():
     ],
 )
 def test_outdated_checkout_is_one_warning(kind, changes, category):
-    outdated = facts(**changes, outdated=(Finding(kind, "It is old", "Update it"),))
+    outdated = facts(**changes, outdated=(Finding(ERROR, "It is old", "Update it", category=kind),))
     [found] = _findings.run_checks(outdated)
-    assert (found.state, found.category, found.what.endswith("It is old"), found.command) == (
+    assert (get_state(found), found.category, found.what.endswith("It is old"), found.remedy) == (
         "warning",
         category,
         True,
@@ -860,10 +863,13 @@ def test_outdated_checkout_is_one_warning(kind, changes, category):
 def test_outdated_checkout_hides_nothing_that_is_broken():
     stopped = {"m2": units(["etcd", "master", "node", "containerd"], **{"kube-apiserver": "failed"})}
     for kind, changes in (
-        (Kind.OLDER_KEYS, {"servers": {"m2": "no answer"}}),
-        (Kind.OTHER_AUTHORITIES, {"hosts": stopped, "api": {"servers": NO_ANSWER}}),
+        (Category.OLDER_KEYS, {"servers": {"m2": "no answer"}}),
+        (Category.OTHER_AUTHORITIES, {"hosts": stopped, "api": {"servers": NO_ANSWER}}),
     ):
-        assert [one[:5] for one in shown({**changes, "outdated": (Finding(kind, "It is old", "Update it"),)})] == [
+        assert [
+            one[:5]
+            for one in shown({**changes, "outdated": (Finding(ERROR, "It is old", "Update it", category=kind),)})
+        ] == [
             "b api",
             "w key",
         ]
@@ -872,7 +878,7 @@ def test_outdated_checkout_hides_nothing_that_is_broken():
 def test_command_for_a_shared_subnet_deletes_one_lease() -> None:
     hosts = {name: {"subnet": "10.244.1.0/24", "subnet_ipv6": f"fd00:{name[1]}::/64"} for name in ("w1", "w2")}
     [found] = _findings.run_checks(facts(hosts=hosts, wanted={"fixed_settings": {"flannel_etcd_prefix": "/net"}}))
-    forget, delete, _site = (shlex.split(one) for one in found.command.split(" && "))
+    forget, delete, _site = (shlex.split(one) for one in found.remedy.split(" && "))
     assert forget == ["ssh", "root@w2", "sudo", "rm", "/run/flannel/subnet.env"]
     assert shlex.split(delete[2])[-2:] == ["del", "/net/subnets/10.244.1.0-24&fd00:2::-64"]
 
@@ -883,7 +889,7 @@ def test_unsupported_version_is_a_warning() -> None:
     tried = dataclasses.replace(
         tried, topology={**tried.topology, "versions": {**tried.topology["versions"], "etcd": version}}
     )
-    found = [(one.state, one.what) for one in _findings.run_checks(tried)]
+    found = [(get_state(one), one.what) for one in _findings.run_checks(tried)]
     assert found == [("warning", f"etcd {version} is not supported by this collection (on m1, m2, m3)")]
 
 
@@ -891,23 +897,23 @@ def test_unsupported_version_is_a_warning() -> None:
     ("contact", "what", "command"),
     [
         pytest.param(
-            ContactProblem("its key is new", "Accept it", "ssh -p 2222 m3 true"),
+            ContactFailure("its key is new", "Accept it", "ssh -p 2222 m3 true"),
             "m3 is unreachable: its key is new, but all components there work. Accept it",
             "ssh -p 2222 m3 true",
             id="command",
         ),
         pytest.param(
-            ContactProblem("sudo asks", "Answer", option="--ask-become-pass"),
+            ContactFailure("sudo asks", "Answer", option="--ask-become-pass"),
             "m3 is unreachable: sudo asks, but all components there work. Answer",
             "quorate.kubernetes.status --ask-become-pass",
             id="option",
         ),
     ],
 )
-def test_host_that_cannot_be_used_has_its_cause_and_remedy(contact: ContactProblem, what: str, command: str) -> None:
+def test_host_that_cannot_be_used_has_its_cause_and_remedy(contact: ContactFailure, what: str, command: str) -> None:
     [finding] = _findings.run_checks(facts(hosts={"m3": {**UNREACHABLE, "contact": contact}}))
     assert finding.what == what
-    assert finding.command.endswith(command)
+    assert finding.remedy.endswith(command)
 
 
 def test_what_only_hosts_can_tell_is_unknown_if_none_was_observed() -> None:

@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _latency
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import ProbeResult, Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _findings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 
 from .examples import facts
 
@@ -25,7 +26,7 @@ def judge(metrics, *, others=None, **changes):
     found = _findings.run_checks(
         facts(api={"symptoms": {"latency": ProbeResult(symptoms), **(others or {})}}, **changes)
     )
-    return [finding for finding in found if finding.check == "latency"]
+    return [finding for finding in found if finding.name == "latency"]
 
 
 SLOW_WEBHOOK = histogram(_latency.WEBHOOKS, 'name="gate"', mean=10)
@@ -60,5 +61,5 @@ def test_no_false_alarm(metrics, cluster):
 )
 def test_one_warning_names_the_cause(metrics, cluster, cause, hosts):
     [finding] = judge(metrics, **cluster)
-    assert (finding.state, finding.hosts) == ("warning", hosts)
+    assert (get_state(finding), finding.hosts) == ("warning", hosts)
     assert cause in finding.what

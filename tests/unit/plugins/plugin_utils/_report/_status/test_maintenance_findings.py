@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _findings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 
 from .examples import UNREACHABLE, facts
 
@@ -23,9 +24,9 @@ def run_checks(**changes):
 
 def test_master_that_is_off_is_one_warning():
     [finding] = run_checks(**OFF)
-    assert (finding.state, finding.hosts, finding.since) == ("warning", ("m2",), 1795262400)
+    assert (get_state(finding), finding.hosts, finding.since) == ("warning", ("m2",), 1795262400)
     assert finding.what == "m2 is out for maintenance since 2026-11-21 12:00 UTC; no further member may fail"
-    assert finding.command.endswith("quorate.kubernetes.maintenance -e maintenance_bring_back=m2")
+    assert finding.remedy.endswith("quorate.kubernetes.maintenance -e maintenance_bring_back=m2")
 
 
 def test_node_that_takes_pods_is_named():
@@ -36,10 +37,10 @@ def test_node_that_takes_pods_is_named():
 def test_another_host_is_still_broken():
     nodes = {**OFF["nodes"], "w1": {"ready": False}}
     findings = run_checks(**{**OFF, "nodes": nodes}, hosts={"w1": UNREACHABLE})
-    assert [(finding.state, finding.hosts) for finding in findings] == [("broken", ("w1",)), ("warning", ("m2",))]
+    assert [(get_state(finding), finding.hosts) for finding in findings] == [("broken", ("w1",)), ("warning", ("m2",))]
 
 
 def test_member_that_is_out_must_stay_on_while_another_is_down():
     findings = run_checks(members={"m3": {"healthy": False}})
     [finding] = [one for one in findings if one.hosts == ("m2",)]
-    assert (finding.state, "must stay on" in finding.what) == ("broken", True)
+    assert (get_state(finding), "must stay on" in finding.what) == ("broken", True)

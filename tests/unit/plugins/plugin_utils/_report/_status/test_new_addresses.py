@@ -7,6 +7,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _effects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._effects import Difference
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _findings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 
 from .examples import MASTERS, facts
 
@@ -29,10 +30,10 @@ def find(names, *, in_inventory="192.0.2.101", **state):
 )
 def test_new_addresses_are_the_first_finding(names, state, command):
     first, *others = find(names, **state)
-    assert (first.check, first.hosts) == ("addresses", tuple(names))
-    assert first.command.endswith(f"quorate.kubernetes.{command}")
+    assert (first.name, first.hosts) == ("addresses", tuple(names))
+    assert first.remedy.endswith(f"quorate.kubernetes.{command}")
     assert "node_address" not in first.what
-    assert [finding for finding in others if finding.check == "components"] == []
+    assert [finding for finding in others if finding.name == "components"] == []
 
 
 def test_former_address_in_the_inventory_is_named():
@@ -47,4 +48,4 @@ def test_effects_of_the_move_are_not_reported():
     }
     api = {**facts().topology["api"], "virtual_address": "192.0.2.110"}
     found = _findings.run_checks(facts(hosts=dict.fromkeys(MASTERS, host), wanted={"api": api}, **NO_QUORUM))
-    assert [finding.check for finding in found if finding.state == "broken"] == ["addresses"]
+    assert [finding.name for finding in found if get_state(finding) == "broken"] == ["addresses"]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _kubelets
 from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import ProbeResult, Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _findings
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 
 from .examples import MASTERS, facts
 
@@ -16,7 +17,7 @@ def check_kubelets(pairs, **changes):
 
 def test_nodes_that_miss_the_same_masters_share_a_finding():
     found = check_kubelets([("m2", "w1"), ("m2", "w2"), *((master, "w3") for master in MASTERS)])
-    assert sorted((finding.state, finding.hosts) for finding in found) == [
+    assert sorted((get_state(finding), finding.hosts) for finding in found) == [
         ("broken", ("w1", "w2")),
         ("broken", ("w3",)),
     ]
@@ -24,7 +25,7 @@ def test_nodes_that_miss_the_same_masters_share_a_finding():
 
 def test_kubelet_is_not_blamed_for_a_known_cause():
     found = check_kubelets([("m2", "w1"), ("m1", "w2")], servers={"m2": "refused"}, nodes={"w2": {"ready": False}})
-    assert [finding.check for finding in found] == ["api_servers", "nodes_ready"]
+    assert [finding.name for finding in found] == ["api_servers", "nodes_ready"]
 
 
 def test_large_cluster_has_each_node_asked_with_few_more_requests():
@@ -37,10 +38,10 @@ def test_large_cluster_has_each_node_asked_with_few_more_requests():
 def test_directories_with_the_same_error_share_a_finding():
     full = {"unwritable_directories": dict.fromkeys(["/run/containerd", "/run/netns"], "No space left on device")}
     [finding] = _findings.run_checks(facts(hosts={"w1": full, "w2": full}))
-    assert (finding.state, finding.hosts) == ("broken", ("w1", "w2"))
+    assert (get_state(finding), finding.hosts) == ("broken", ("w1", "w2"))
     assert finding.what.endswith("/run/containerd, /run/netns: No space left on device")
 
 
 def test_full_conntrack_table_breaks_the_network():
     [finding] = _findings.run_checks(facts(hosts={"w1": {"has_full_conntrack_table": True}}))
-    assert (finding.state, finding.category, finding.hosts) == ("broken", "network", ("w1",))
+    assert (get_state(finding), finding.category, finding.hosts) == ("broken", "network", ("w1",))

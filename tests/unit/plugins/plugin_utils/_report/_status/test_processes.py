@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _findings, _parse
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 from tests import observations
 
 from .examples import facts
@@ -65,12 +66,12 @@ def test_hosts_with_one_cause_share_a_warning(sections, what, command):
     host = parse_empty_host(**sections)
     changes = {name: getattr(host, name) for name in ("outdated_pods", "overrides", "deviations", "denies_signals")}
     [finding] = _findings.run_checks(facts(hosts={"w1": changes, "w2": changes}))
-    assert (finding.state, finding.what, finding.command.endswith(command)) == ("warning", what, True)
+    assert (get_state(finding), finding.what, finding.remedy.endswith(command)) == ("warning", what, True)
 
 
 def test_machine_of_a_pool_with_outdated_pods():
     found = _findings.run_checks(facts(nodes={"w1": {"pool": "web", "outdated_pods": RUNC}}))
-    assert [one.command.split()[:3] for one in found if f"pods on w1 still {RUNC}" in one.what] == [
+    assert [one.remedy.split()[:3] for one in found if f"pods on w1 still {RUNC}" in one.what] == [
         ["kubectl", "drain", "w1"]
     ]
 
@@ -79,7 +80,7 @@ def test_damaged_runtime_is_one_finding_with_the_command_that_rebuilds_it():
     units = {**facts().hosts["w1"].units, "containerd": "activating", "kubelet": "activating"}
     host = {"units": units, "runtime_damage": {"containerd": "invalid database"}}
     [finding] = _findings.run_checks(facts(hosts={"w1": host}, nodes={"w1": {"ready": False}}))
-    assert finding.command.endswith("site --limit w1 -e container_runtime_rebuild=w1")
+    assert finding.remedy.endswith("site --limit w1 -e container_runtime_rebuild=w1")
 
 
 @pytest.mark.parametrize(

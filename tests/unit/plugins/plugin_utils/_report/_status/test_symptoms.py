@@ -24,6 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     _symptoms,
     _text,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 from tests.observations import NETWORK
 
 from .examples import MASTERS, facts, host
@@ -42,7 +43,7 @@ def checks(symptoms, **changes):
     found = _findings.run_checks(
         facts(api={"symptoms": {key: ProbeResult(tuple(value)) for key, value in symptoms.items()}}, **changes)
     )
-    return [f"{one.state[0]} {one.check}" for one in found]
+    return [f"{get_state(one)[0]} {one.name}" for one in found]
 
 
 def test_each_question_is_asked_and_has_a_category():

@@ -26,7 +26,7 @@ REBOOT = json.dumps({**HOLDER, "command": "quorate.kubernetes.reboot", "options"
 def test_node_that_a_run_has_cordoned_gets_the_command_of_that_run(by_run, command):
     cluster = facts(nodes={"w2": {"cordoned": True, "cordoned_by_run": by_run}})
     cluster = dataclasses.replace(cluster, unfinished=_unfinished_runs.parse({"m1": [REBOOT], "m2": [REBOOT]}))
-    assert [finding.command for finding in _findings.run_checks(cluster)] == [command]
+    assert [finding.remedy for finding in _findings.run_checks(cluster)] == [command]
     assert ["anna on laptop" in note["what"] for note in _unfinished_runs.build_notes(cluster)] == [True]
 
 

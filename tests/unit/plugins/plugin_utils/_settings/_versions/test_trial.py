@@ -7,9 +7,9 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _api_servers
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _trial_findings, _upgrade
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
-    ERROR,
     PreflightFacts,
     VersionChange,
 )
@@ -68,7 +68,7 @@ def find_errors(topology, *, server=None, binary=NEW, masters=None):
     change = VersionChange(observations, {"servers": dict.fromkeys(topology["masters"], server)}, {}, minor=True)
     facts = PreflightFacts(topology, observations, version_change=change, applies_inventory=True)
     findings = [*_trial_findings.check(facts), *_upgrade.check(facts)]
-    return " ".join(finding.text for finding in findings if finding.severity is ERROR)
+    return " ".join(finding.what for finding in findings if finding.severity is ERROR)
 
 
 @pytest.mark.parametrize(

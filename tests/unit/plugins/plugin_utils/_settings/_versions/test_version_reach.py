@@ -107,7 +107,7 @@ def test_site_ignores_upgrade_only(reach):
 def test_preflight_notes_a_package_that_nothing_uses(reach, settings):
     facts = PreflightFacts(reach(**settings).topology, {}, applies_inventory=True, upgrades=True)
     [note] = _new_versions.check(facts)
-    assert ("traefik" in note.text, "runc" in note.text) == (True, False)
+    assert ("traefik" in note.what, "runc" in note.what) == (True, False)
 
 
 def test_each_binary_of_two_packages_is_known():

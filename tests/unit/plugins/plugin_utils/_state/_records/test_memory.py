@@ -2,9 +2,10 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR, Finding
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _document, _memory
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Finding, Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Category
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._host_report import (
     HostReport,
     Peer,
@@ -41,5 +42,5 @@ def test_a_later_task_reads_what_an_earlier_one_has_stored(tmp_path, monkeypatch
         memory.document = _document.Document(records={"name": "text"})
         memory.pki = PkiSummary("pki", signing_keys=["digest"])
         memory.reports = [HostReport("m1", components=[], members=members, endpoints=peers, nodes=[], versions=[])]
-        memory.findings = [Finding(Kind.OLDER_KEYS, "what", "remedy")]
+        memory.findings = [Finding(ERROR, "what", "remedy", category=Category.OLDER_KEYS)]
     assert _memory.read() == memory

@@ -14,7 +14,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki imp
     _rotation,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _key_findings
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Category
 
 from .masters import SETTINGS, answer, keys, make, masters
 
@@ -36,7 +36,7 @@ def rotate(folder, name):
 
 
 def kinds(folder, said):
-    return [one.kind for one in _key_findings.check_hosts(keys(folder), said)]
+    return [one.category for one in _key_findings.check_hosts(keys(folder), said)]
 
 
 @pytest.mark.parametrize("name", _rotation.NAMES)
@@ -58,17 +58,17 @@ def test_each_copy_from_before_the_end_of_a_rotation_is_refused(pki, tmp_path, n
 @pytest.mark.parametrize(
     ("name", "kind", "words"),
     [
-        ("service_account", Kind.OLDER_KEYS, "older than the cluster: on m1, m2, m3, another key signs tokens"),
-        ("encryption", Kind.OLDER_KEYS, "older than the cluster: on m1, m2, m3, another key encrypts Secrets"),
-        ("etcd", Kind.OTHER_AUTHORITIES, "of m1, m2, m3 are of other CAs"),
-        ("pools", Kind.OTHER_POOL_KEYS, "would be cut off"),
+        ("service_account", Category.OLDER_KEYS, "older than the cluster: on m1, m2, m3, another key signs tokens"),
+        ("encryption", Category.OLDER_KEYS, "older than the cluster: on m1, m2, m3, another key encrypts Secrets"),
+        ("etcd", Category.OTHER_AUTHORITIES, "of m1, m2, m3 are of other CAs"),
+        ("pools", Category.OTHER_POOL_KEYS, "would be cut off"),
     ],
 )
 def test_finding_says_what_differs(pki, tmp_path, name, kind, words):
     shutil.copytree(pki, tmp_path / "copy")
     rotate(pki, name)
     (found,) = _key_findings.check_hosts(keys(tmp_path / "copy"), masters(pki))
-    assert (found.kind, words in found.what) == (kind, True), found
+    assert (found.category, words in found.what) == (kind, True), found
 
 
 @pytest.mark.parametrize("name", ["kubernetes", "service_account", "encryption", "pools"])
@@ -100,7 +100,7 @@ def test_most_masters_decide(pki, old, refused):
     before = masters(pki, old)
     for name in ("encryption", "service_account", "service_account"):
         rotate(pki, name)
-    assert (Kind.NEWER_KEYS in kinds(pki, [*before, *masters(pki)[len(old) :]])) == refused
+    assert (Category.NEWER_KEYS in kinds(pki, [*before, *masters(pki)[len(old) :]])) == refused
 
 
 @pytest.mark.parametrize("has_progress", [True, False])
@@ -114,7 +114,7 @@ def test_pki_may_be_only_one_stage_ahead_of_most_masters(pki, name, has_progress
         current = masters(pki)
         assert kinds(pki, current) == kinds(pki, history[-1]) == []
         for earlier in history[:-1]:
-            assert kinds(pki, earlier) == [Kind.NEWER_KEYS]
+            assert kinds(pki, earlier) == [Category.NEWER_KEYS]
             assert kinds(pki, [earlier[0], *current[1:]]) == []
         history.append(current)
 
@@ -129,9 +129,9 @@ def test_copy_that_trusts_a_dropped_key_is_refused_whatever_its_progress_says(pk
     said = masters(pki)
     for copy in copies:
         (copy / _authority.PROGRESS_FILE).unlink()
-        assert set(kinds(copy, said)) - {Kind.OTHER_POOL_KEYS} == {Kind.OLDER_KEYS}
+        assert set(kinds(copy, said)) - {Category.OTHER_POOL_KEYS} == {Category.OLDER_KEYS}
         shutil.copy(pki / _authority.PROGRESS_FILE, copy)
-        assert set(kinds(copy, said)) - {Kind.OTHER_POOL_KEYS} == {Kind.OLDER_KEYS}
+        assert set(kinds(copy, said)) - {Category.OTHER_POOL_KEYS} == {Category.OLDER_KEYS}
 
 
 def test_further_trusted_ca_is_no_rotation(pki):
@@ -172,11 +172,11 @@ def test_damaged_former_keys_are_no_reason_to_refuse(pki):
 @pytest.mark.parametrize(
     ("name", "kind"),
     [
-        (_authority.SIGNING_KEY, Kind.MISSING_KEYS),
-        (_authority.ENCRYPTION_KEYS, Kind.MISSING_KEYS),
-        (_authority.TOKEN_KEY, Kind.OTHER_POOL_KEYS),
-        ("pools/ca.crt", Kind.OTHER_POOL_KEYS),
-        ("front_proxy/ca.crt", Kind.OTHER_AUTHORITIES),
+        (_authority.SIGNING_KEY, Category.MISSING_KEYS),
+        (_authority.ENCRYPTION_KEYS, Category.MISSING_KEYS),
+        (_authority.TOKEN_KEY, Category.OTHER_POOL_KEYS),
+        ("pools/ca.crt", Category.OTHER_POOL_KEYS),
+        ("front_proxy/ca.crt", Category.OTHER_AUTHORITIES),
     ],
 )
 def test_missing_file_is_refused(pki, name, kind):

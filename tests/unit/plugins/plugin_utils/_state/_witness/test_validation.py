@@ -12,7 +12,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness
     _pki_summary,
     _validation,
 )
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Kind
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._categories import Category
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._former_cluster import Traces
 from tests import observations
 
@@ -86,7 +86,7 @@ def asked(validation):
 
 
 def refused(validation, purpose="change", **options):
-    return [one.kind for one in validation.decide(purpose, **options).refusals]
+    return [one.category for one in validation.decide(purpose, **options).refusals]
 
 
 def stopped(validation):
@@ -108,15 +108,15 @@ def test_healthy_cluster_has_one_witness(world):
 def test_next_master_is_asked_if_one_cannot_list_the_nodes(world):
     answers = {"m1": {**world["master"], "nodes": None}, "m2": {**world["master"], "nodes": [*MASTERS, "w1", "w2"]}}
     validation = validate(answers, world["keys"])
-    assert (asked(validation), refused(validation)) == (["m1", "m2"], [Kind.RUNNING_HOST])
+    assert (asked(validation), refused(validation)) == (["m1", "m2"], [Category.RUNNING_HOST])
     assert refused(validate(answers, world["keys"], workers=("w1", "w2"))) == []
 
 
 @pytest.mark.parametrize(
     ("has_api", "options", "refusals"),
     [
-        pytest.param(True, {}, [Kind.NO_WITNESS], id="rotation"),
-        pytest.param(True, {"needs_nodes": False, "is_slice": True}, [Kind.SLICE], id="slice of an AWX job"),
+        pytest.param(True, {}, [Category.NO_WITNESS], id="rotation"),
+        pytest.param(True, {"needs_nodes": False, "is_slice": True}, [Category.SLICE], id="slice of an AWX job"),
         pytest.param(True, {"needs_nodes": False}, [], id="whole AWX job"),
         pytest.param(False, {}, [], id="rotation that has to start the API servers"),
     ],
@@ -139,7 +139,7 @@ def test_external_etcd_adds_one_member(world):
     assert asked(validate(answers, world["keys"], etcd=MEMBERS)) == ["m1", "e1"]
     lacking = {**member, "members": peers("e3")}
     assert refused(validate({**answers, "e1": lacking, "e2": lacking}, world["keys"], etcd=["e1", "e2"])) == [
-        Kind.RUNNING_HOST
+        Category.RUNNING_HOST
     ]
 
 
@@ -168,7 +168,7 @@ def test_one_host_of_etcd_stops_no_run(world, said):
 
 def test_api_server_tells_of_members_if_those_of_the_inventory_do_not_answer(world):
     master = {**world["master"], "members": None, "endpoints": peers("e2")["others"]}
-    assert refused(validate({"m1": master}, world["keys"], etcd=["e1"])) == [Kind.RUNNING_HOST]
+    assert refused(validate({"m1": master}, world["keys"], etcd=["e1"])) == [Category.RUNNING_HOST]
 
 
 def test_etcd_that_has_outlived_its_masters_tells_of_the_keys(world, tmp_path):
@@ -179,10 +179,10 @@ def test_etcd_that_has_outlived_its_masters_tells_of_the_keys(world, tmp_path):
     answers, options = member(world["master"]), {"etcd": MEMBERS, "lost": MASTERS}
     assert "no restore is needed" in validate(answers, world["keys"], etcd=MEMBERS).decide("change").refusals[0].remedy
     assert refused(validate(answers, world["keys"], unverified=["e1"], **options)) == []
-    assert refused(validate(answers, world["old_keys"], unverified=["e1", "e2"], **options)) == [Kind.OLDER_KEYS]
+    assert refused(validate(answers, world["old_keys"], unverified=["e1", "e2"], **options)) == [Category.OLDER_KEYS]
     make(tmp_path)
-    assert refused(validate(member(answer(tmp_path)), world["keys"], **options)) == [Kind.OTHER_AUTHORITIES]
-    assert refused(validate({"e2": DEAD}, world["keys"], etcd=MEMBERS)) == [Kind.NO_WITNESS]
+    assert refused(validate(member(answer(tmp_path)), world["keys"], **options)) == [Category.OTHER_AUTHORITIES]
+    assert refused(validate({"e2": DEAD}, world["keys"], etcd=MEMBERS)) == [Category.NO_WITNESS]
 
 
 @pytest.mark.parametrize("first", [EMPTY, DEAD, {"components": "anything"}], ids=["empty", "dead", "invalid"])
@@ -190,19 +190,19 @@ def test_next_master_is_asked_if_the_first_is_no_witness(world, first):
     answers = {"m1": first, "m2": world["master"], "m3": world["master"]}
     current, stale = validate(answers, world["keys"]), validate(answers, world["old_keys"])
     assert (asked(current), refused(current), current.decide("change").masters) == (["m1", "m2"], [], ["m2"])
-    assert (asked(stale), refused(stale)) == (MASTERS, [Kind.OLDER_KEYS])
+    assert (asked(stale), refused(stale)) == (MASTERS, [Category.OLDER_KEYS])
 
 
 def test_master_from_an_old_image_does_not_vouch_for_an_old_checkout(world):
     answers = {"m1": world["old"], "m2": world["master"], "m3": world["master"]}
-    assert refused(validate(answers, world["old_keys"], unverified=["m2", "m3"])) == [Kind.OLDER_KEYS]
+    assert refused(validate(answers, world["old_keys"], unverified=["m2", "m3"])) == [Category.OLDER_KEYS]
     assert refused(validate(answers, world["keys"], unverified=["m1"])) == []
 
 
 def test_older_keys_stop_all_but_reports_and_a_restore_that_wants_them(world):
     validation = validate(dict.fromkeys(MASTERS, world["master"]), world["old_keys"])
     assert stopped(validation) == ["change", "restore", "use"]
-    assert refused(validation, "change", older_keys=True) == [Kind.OLDER_KEYS]
+    assert refused(validation, "change", older_keys=True) == [Category.OLDER_KEYS]
     verdict = validation.decide("restore", older_keys=True)
     assert (verdict.refusals, verdict.is_current, verdict.hosts_are_empty) == ([], False, False)
 
@@ -233,8 +233,8 @@ def test_inventory_that_lacks_hosts(world, source, runs, options, purposes):
 @pytest.mark.parametrize(
     ("said", "options", "kinds"),
     [
-        pytest.param({"members": peers("s1")}, {"spares": ["s1"]}, [Kind.OTHER_KIND], id="a spare is a member"),
-        pytest.param({"masters": peers("w1")}, {}, [Kind.OTHER_KIND], id="a worker runs an API server"),
+        pytest.param({"members": peers("s1")}, {"spares": ["s1"]}, [Category.OTHER_KIND], id="a spare is a member"),
+        pytest.param({"masters": peers("w1")}, {}, [Category.OTHER_KIND], id="a worker runs an API server"),
         pytest.param({"masters": peers("w1", runs=False)}, {}, [], id="a worker has only the label"),
         pytest.param({"masters": peers("e1")}, {"expelled": ["e1"]}, [], id="an expelled master still runs"),
         pytest.param(
@@ -247,10 +247,10 @@ def test_inventory_that_lacks_hosts(world, source, runs, options, purposes):
         pytest.param(
             {"members": peers("m3", address="192.0.2.99")},
             {"silent": ["m3"]},
-            [Kind.RUNNING_HOST],
+            [Category.RUNNING_HOST],
             id="a master has moved",
         ),
-        pytest.param({"nodes": ["m1", "w1", "w2"]}, {}, [Kind.RUNNING_HOST], id="a worker would be cut off"),
+        pytest.param({"nodes": ["m1", "w1", "w2"]}, {}, [Category.RUNNING_HOST], id="a worker would be cut off"),
         pytest.param({"nodes": ["m1", "w1", "w2"]}, {"lost": ["w2"]}, [], id="that worker is lost"),
     ],
 )
@@ -261,12 +261,12 @@ def test_hosts_in_another_role_or_place(world, said, options, kinds):
 def test_list_through_the_quorum_wins(world):
     cut_off = {**world["master"], "members": peers("e1", runs=False, is_current=False)}
     assert refused(validate({"m1": cut_off, "m2": world["master"]}, world["keys"])) == []
-    assert refused(validate({"m1": cut_off}, world["keys"])) == [Kind.DEAD_HOST]
+    assert refused(validate({"m1": cut_off}, world["keys"])) == [Category.DEAD_HOST]
 
 
 def test_worker_tells_only_that_a_cluster_has_run(world):
     validation = validate({"w1": {**world["old"], "members": peers("e1"), "nodes": ["e2"]}}, world["keys"])
-    assert refused(validation) == [Kind.NO_WITNESS]
+    assert refused(validation) == [Category.NO_WITNESS]
 
 
 @pytest.mark.parametrize(
@@ -305,13 +305,13 @@ def test_new_cluster_needs_no_witness(world, has_keys):
         False,
     )
     assert ("w1" in asked(validation)) == has_keys
-    assert refused(dataclasses.replace(validation, is_slice=True)) == [Kind.SLICE]
+    assert refused(dataclasses.replace(validation, is_slice=True)) == [Category.SLICE]
 
 
 @pytest.mark.parametrize(
     ("options", "stops", "accepted"),
     [
-        pytest.param({}, [], [Kind.ABSENT_WORKER], id="disabled"),
+        pytest.param({}, [], [Category.ABSENT_WORKER], id="disabled"),
         pytest.param({"is_slice": True}, ["change", "reset", "restore"], [], id="slice"),
         pytest.param({"is_slice": True, "workers": ("w1", "w2")}, [], [], id="workflow with the name of its template"),
         pytest.param({"leaving": ["w2"]}, [], [], id="being removed"),
@@ -322,11 +322,11 @@ def test_awx_job_that_lacks_a_worker(world, options, stops, accepted):
     validation = validate(
         {"m1": {**world["master"], "nodes": [*MASTERS, "w1", "w2"]}}, world["keys"], needs_nodes=False, **options
     )
-    assert (stopped(validation), [one.kind for one in validation.decide("change").accepted]) == (stops, accepted)
+    assert (stopped(validation), [one.category for one in validation.decide("change").accepted]) == (stops, accepted)
 
 
 def test_run_without_keys_meets_a_cluster(world):
-    assert refused(validate({"m3": world["master"]}, _pki_summary.PkiSummary())) == [Kind.OTHER_AUTHORITIES]
+    assert refused(validate({"m3": world["master"]}, _pki_summary.PkiSummary())) == [Category.OTHER_AUTHORITIES]
 
 
 def test_masters_without_an_api_server_tell_by_their_certificates_and_records(world):
@@ -334,8 +334,8 @@ def test_masters_without_an_api_server_tell_by_their_certificates_and_records(wo
     stopped_master = {**world["master"], "components": ["etcd"], "digests": {}, "encryption_keys": [], "masters": None}
     answers = dict.fromkeys(MASTERS, stopped_master)
     assert refused(validate(answers, world["keys"])) == []
-    assert refused(validate(answers, world["old_keys"], unverified=MASTERS)) == [Kind.OLDER_KEYS]
-    assert refused(validate({**answers, "m3": DEAD}, world["keys"])) == [Kind.NO_WITNESS]
+    assert refused(validate(answers, world["old_keys"], unverified=MASTERS)) == [Category.OLDER_KEYS]
+    assert refused(validate({**answers, "m3": DEAD}, world["keys"])) == [Category.NO_WITNESS]
     assert refused(validate({**answers, "m3": DEAD}, world["keys"], lost=["m3"])) == []
 
 
@@ -345,7 +345,7 @@ def test_older_keys_than_those_of_the_remote_need_a_master_that_runs_with_them(w
             validation, topology={**validation.topology, "remote": {"path": "/backups", "has_newer_keys": True}}
         )
 
-    assert refused(with_remote(validate({}, world["old_keys"])), "restore") == [Kind.OLDER_KEYS]
+    assert refused(with_remote(validate({}, world["old_keys"])), "restore") == [Category.OLDER_KEYS]
     assert refused(with_remote(validate({}, world["old_keys"])), "restore", older_keys=True) == []
     assert with_remote(validate({"m1": world["old"]}, world["old_keys"])).decide("change").is_current
 
@@ -354,8 +354,8 @@ def test_newer_keys_do_not_hide_older_ones_from_a_restore(world):
     answers = dict.fromkeys(MASTERS, world["old"])
     assert not validate(answers, world["keys"]).decide("restore").refusals
     result = validate(answers, world["keys"], stages={"etcd": {"stage": "add", "new": "other"}}).decide("restore")
-    assert [finding.kind for finding in result.accepted] == [Kind.NEWER_KEYS]
-    assert [finding.kind for finding in result.refusals] == [Kind.OLDER_KEYS]
+    assert [finding.category for finding in result.accepted] == [Category.NEWER_KEYS]
+    assert [finding.category for finding in result.refusals] == [Category.OLDER_KEYS]
 
 
 @pytest.mark.parametrize(
@@ -378,5 +378,5 @@ def test_newer_keys_do_not_hide_older_ones_from_a_restore(world):
 )
 def test_lost_cluster_stops_a_build_but_no_restore(world, answers, traces, is_lost):
     validation = validate(answers, world["keys"], traces=traces)
-    assert (Kind.LOST_CLUSTER in refused(validation)) == is_lost
+    assert (Category.LOST_CLUSTER in refused(validation)) == is_lost
     assert refused(validation, "restore") == refused(validation, "reset") == []

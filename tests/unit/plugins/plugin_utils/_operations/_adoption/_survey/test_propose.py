@@ -7,6 +7,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _survey_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import Problem
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
     _answer,
     _comparison,
@@ -17,7 +18,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._ad
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey._model import (
     Difference,
     ManualSetting,
-    Refusal,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables._templates import ROLES
 from tests.kubeadm_answers import (
@@ -51,7 +51,7 @@ def kubelet_flag(flag):
 
 def accepted(*edits, **given):
     proposal = survey(*edits, **given)
-    assert _report.format_notes(proposal, Refusal) == []
+    assert _report.format_notes(proposal, Problem) == []
     return proposal
 
 
@@ -277,7 +277,7 @@ REFUSED = {
 
 @pytest.mark.parametrize("reason", REFUSED)
 def test_refused(reason):
-    assert reason in "\n".join(_report.format_notes(survey(REFUSED[reason]), Refusal))
+    assert reason in "\n".join(_report.format_notes(survey(REFUSED[reason]), Problem))
 
 
 @pytest.mark.parametrize(
@@ -342,7 +342,7 @@ def test_default_network_of_calico_may_contain_the_hosts():
 def test_kubelet_on_the_public_interface_has_to_move_and_not_etcd():
     second_interface = change("system addresses", lambda known: [*known, "203.0.113.1"])
     [refusal] = _report.format_notes(
-        survey(second_interface, change("api nodes m1 addresses", ["203.0.113.1"])), Refusal
+        survey(second_interface, change("api nodes m1 addresses", ["203.0.113.1"])), Problem
     )
     assert "--node-ip" in refusal
 
@@ -396,7 +396,7 @@ def test_name_of_a_node_cannot_become_a_path():
         change("api nodes", lambda nodes: {"../w1": nodes.pop("w1"), **nodes}), worker("system hostname", "../w1")
     )
     assert proposal.cluster is None
-    assert "another name" in _report.format_notes(proposal, Refusal)[0]
+    assert "another name" in _report.format_notes(proposal, Problem)[0]
 
 
 def test_secrets_are_in_no_answer_and_the_user_adds_them():
