@@ -3,9 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: what an empty value of a variable means.
 
-It is what an unset environment variable gives, so it never turns a guard off. Usually it means the default. The
-description of a variable in its argument specification says where it does not. So the page of a role and the check
-cannot disagree.
+It is what an unset environment variable gives, so it never turns a guard off. Usually it means the default. The lists
+here name the exceptions. A test compares them with the descriptions of the variables.
 """
 
 from __future__ import annotations
@@ -15,30 +14,63 @@ from typing import Any
 
 from ....module_utils._problem import show
 
-REFUSED = "An empty value is refused"
-REFUSED_UNLESS_LITERAL = "An empty value from an expression or from C(-e) is refused."
-HAS_MEANING = "Empty for "
-HAS_OFF = "V(none) turns it off."
+REFUSED = (
+    "artifacts_lock_file",
+    "cluster_isolation",
+    "cluster_network_policy",
+    "cluster_plan_approved",
+    "cluster_plan_fail_on_drift",
+    "cluster_window_end",
+    "drill_user",
+    "heal_watcher_user",
+    "pki_archive_passphrase",
+    "pki_backup_user",
+    "pki_passphrase",
+    "pki_renewal_user",
+    "pki_user_role",
+    "remove_compromised",
+    "remove_drain_emptydir",
+    "rotate_only",
+    "rotate_until",
+    "upgrade_only",
+    "workers_drain",
+    "workers_drain_emptydir",
+)
+REFUSED_UNLESS_LITERAL = ("cluster_remote", "etcd_snapshot_destination", "etcd_snapshot_schedule", "upgrade_trial")
+
+# An empty text or null turns these off, although they have a default.
+EMPTY_IS_OFF = (
+    "drill_failure_unit",
+    "etcd_snapshot_destination",
+    "etcd_snapshot_schedule",
+    "pki_admin_kubeconfig",
+    "pki_archive_passphrase",
+    "pki_backup_failure_unit",
+    "status_directory",
+    "workers_network_ready_path",
+)
+NULL_IS_OFF = ("etcd_restore_path", "etcd_snapshot_destination", "node_firewall_networks", "status_directory")
 
 OFF = "none"
+TAKES_OFF = (
+    "artifacts_lock_file",
+    "cluster_plan_approved",
+    "cluster_remote",
+    "cluster_window_end",
+    "etcd_snapshot_destination",
+    "etcd_snapshot_schedule",
+)
 
 Spec = Mapping[str, Any]
-
-
-def has_sentence(spec: Spec, sentence: str) -> bool:
-    """Return whether the description of a variable contains this sentence."""
-    description = spec.get("description") or ()
-    lines = [description] if isinstance(description, str) else description
-    return any(sentence in line for line in lines)
 
 
 def is_empty(value: Any) -> bool:
     return value is None or (isinstance(value, str) and not value.strip())
 
 
-def is_off(value: Any, spec: Spec) -> bool:
+def is_off(name: str, value: Any) -> bool:
     """Return whether the value is the word none, and this turns the setting off."""
-    return isinstance(value, str) and value == OFF and has_sentence(spec, HAS_OFF)
+    return isinstance(value, str) and value == OFF and name in TAKES_OFF
 
 
 def check_value(name: str, value: Any, *, spec: Spec, is_literal: bool) -> tuple[str, str] | None:
@@ -53,11 +85,11 @@ def check_value(name: str, value: Any, *, spec: Spec, is_literal: bool) -> tuple
             f"Write one of {', '.join(choices)}",
         )
     if is_empty(value):
-        if has_sentence(spec, REFUSED) or (has_sentence(spec, REFUSED_UNLESS_LITERAL) and not is_literal):
+        if name in REFUSED or (name in REFUSED_UNLESS_LITERAL and not is_literal):
             what = f"{name} is empty, as from an environment variable that is not set. An empty value never disables a safety check"
-            return what, _build_remedy(name, spec)
-    elif isinstance(value, str) and not choices and not is_off(value, spec) and value in _list_null_words(spec):
-        return f"{name} is the text {show(value)}, which would be taken literally", _build_remedy(name, spec)
+            return what, _build_remedy(name)
+    elif isinstance(value, str) and not choices and not is_off(name, value) and value in _list_null_words(spec):
+        return f"{name} is the text {show(value)}, which would be taken literally", _build_remedy(name)
     return None
 
 
@@ -72,8 +104,8 @@ def _list_null_words(spec: Spec) -> tuple[str, ...]:
     return ()
 
 
-def _build_remedy(name: str, spec: Spec) -> str:
+def _build_remedy(name: str) -> str:
     remedy = f"Give {name} a value, or leave it out for its default"
-    if has_sentence(spec, HAS_OFF):
+    if name in TAKES_OFF:
         remedy += f". To turn it off, write {OFF}"
     return remedy

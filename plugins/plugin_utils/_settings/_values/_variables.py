@@ -24,9 +24,6 @@ from ._value_reader import VariableError
 RUNTIME_NAMES = ("cluster_topology", "*_plan", "pki_authorities")
 FOREIGN_VARIABLE = "cluster_foreign_variables"
 
-# For these variables null does not mean the default. It turns a file off, like the empty text.
-NULL_IS_NONE = ("etcd_restore_path", "etcd_snapshot_destination", "node_firewall_networks", "status_directory")
-
 # Only runs that apply add-ons report the mistakes in its entries. A backup or a repair must not stop at them.
 CHECKED_LATER = "addons_extra"
 
@@ -81,28 +78,24 @@ class DeclaredVariables:
         return self.specs[name].get("default")
 
     def means_default(self, name: str, value: Any) -> bool:
-        """Return whether a value is empty, and so stands for the default.
-
-        An empty text is a value of its own where the specification says so.
-        """
+        """Return whether a value is empty, and so stands for the default."""
         if name not in self.specs or not _empty_values.is_empty(value):
             return False
         spec = self.specs[name]
         if value is None:
-            return name not in NULL_IS_NONE
+            return name not in _empty_values.NULL_IS_OFF
         if name.startswith("cluster_") or spec.get("type", "str") not in ("str", "path", "raw"):
             return True
         if spec.get("default") in ("", []):
             return False
-        is_meaningful = value == "" and _empty_values.has_sentence(spec, _empty_values.HAS_MEANING)
-        return not is_meaningful
+        return not (value == "" and name in _empty_values.EMPTY_IS_OFF)
 
     def get_type(self, name: str) -> _empty_values.Spec:
         return _value_types.complete_spec(name, self.specs[name])
 
     def read(self, name: str, value: Any) -> Any:
         """Return a value as the roles have to get it. Raises C(VariableError)."""
-        if _empty_values.is_off(value, self.specs[name]):
+        if _empty_values.is_off(name, value):
             return ""
         try:
             return _value_reader.read(value, self.get_type(name), place=name)

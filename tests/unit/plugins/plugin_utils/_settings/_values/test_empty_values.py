@@ -34,6 +34,10 @@ def outcome(name, value):
     return "refused" if checked.problems else checked.values["m1"][name]
 
 
+def described_with(words):
+    return {name for name, spec in KNOWN.specs.items() if words in "".join(spec["description"])}
+
+
 def is_on(value):
     return value not in ("auto", "none") and bool(value.strip() if isinstance(value, str) else value)
 
@@ -64,10 +68,16 @@ def test_empty_value_is_the_default_unless_the_page_of_the_role_says_otherwise()
         for name in KNOWN.specs
         if outcome(name, "") not in ("refused", DEFAULTS.get(name)) and DEFAULTS.get(name) != []
     }
-    assert [
-        name for name in differing if not _empty_values.has_sentence(KNOWN.specs[name], _empty_values.HAS_MEANING)
-    ] == []
+    assert differing <= described_with("Empty for ")
     assert differing.isdisjoint(("cluster_remote", "etcd_snapshot_destination", "etcd_snapshot_schedule"))
+
+
+def test_pages_of_the_roles_say_what_an_empty_value_does():
+    assert described_with("An empty value is refused") == set(_empty_values.REFUSED)
+    assert described_with("from an expression or from C(-e) is refused") == set(_empty_values.REFUSED_UNLESS_LITERAL)
+    assert described_with("V(none) turns it off") == set(_empty_values.TAKES_OFF)
+    replaced = {name for name in described_with("Empty for ") if KNOWN.means_default(name, "")}
+    assert {name for name in replaced if KNOWN.get_default(name) != ""} == set()
 
 
 def test_switch_of_a_module_takes_no_empty_value():
