@@ -11,7 +11,7 @@ from typing import Any
 
 from ..plugin_utils._action import _arguments, _host_action, _package_action
 from ..plugin_utils._common import _ansible
-from ..plugin_utils._common._run_files import _executions
+from ..plugin_utils._common._run_files import _executions, _journal
 
 WITH_ACTION = ("command", "copy", "package", "reboot", "wait_for_connection")
 WITHOUT_ACTION = ("file", "lineinfile", "ping", "slurp", "systemd_service")
@@ -31,6 +31,9 @@ class ActionModule(_package_action.PackageAction):
         if given["module"] == "package":
             return self.run_when_unlocked(lambda: self._run_builtin(given, task_vars), task_vars)
         return self._run_builtin(given, task_vars)
+
+    def list_causes(self, host: str) -> list[_journal.Key]:
+        return [(host, *_journal.PACKAGES)] if self.notes.task.module in ("package", "command") else []
 
     def _run_builtin(self, given: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         module = f"ansible.builtin.{given['module']}"

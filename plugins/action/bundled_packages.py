@@ -25,6 +25,7 @@ from ..module_utils._problem import strip_unprintable
 from ..modules.bundled_packages import ARGUMENT_SPEC
 from ..plugin_utils._action import _arguments, _base, _package_action
 from ..plugin_utils._common._facts import _observation
+from ..plugin_utils._common._run_files import _journal
 from ..plugin_utils._define._artifacts._unpacked_bundle import UnpackedBundle
 from ..plugin_utils._operations._bundle import _packages
 
@@ -59,6 +60,9 @@ class ActionModule(_package_action.PackageAction):
     """Let the host plan with the index. Send packages only for a real installation."""
 
     ERRORS = (ArtifactError,)
+
+    def list_causes(self, host: str) -> list[_journal.Key]:
+        return [(host, *_journal.PACKAGES)]
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         settings = _arguments.validate(self, ARGUMENT_SPEC)

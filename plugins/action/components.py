@@ -15,7 +15,7 @@ from ..module_utils._host_observation import Observation, Sections
 from ..plugin_utils._action import _host_action
 from ..plugin_utils._common import _inventory_sources
 from ..plugin_utils._common._facts import _observation
-from ..plugin_utils._common._run_files import _implied_changes, _journal
+from ..plugin_utils._common._run_files import _journal
 from ..plugin_utils._define import _component_definitions
 from ..plugin_utils._plan._etcd import _damage_plan
 from ..plugin_utils._report import _progress, _restarts
@@ -44,7 +44,7 @@ def _note_changes(
         causes = [(host, "component", other.name) for other in components if _watches_file_of(component, other)]
         if action == _plan.START:
             # Ending the pods has stopped some components.
-            causes.append((host, *_implied_changes.PODS))
+            causes.append((host, *_journal.PODS))
         notes.add(
             kind="component",
             name=name,

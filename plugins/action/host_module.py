@@ -34,6 +34,15 @@ class ActionModule(_host_action.HostAction):
                 result = _observation.with_updated_facts(result, task_vars)
         return result
 
+    def list_causes(self, host: str) -> list[_journal.Key]:
+        module, arguments = self.notes.task.module, self._task.args
+        if module in ("etcd_member", "etcd_quorum", "etcd_version"):
+            return [(host, kind, name) for kind in ("member", "component") for name in ("etcd", "etcd-events")]
+        if module == "timer":
+            units = [f"/etc/systemd/system/{arguments.get('name')}.{suffix}" for suffix in ("service", "timer")]
+            return [(host, "file", str(path)) for path in (*units, *(arguments.get("files") or ()))]
+        return []
+
     def _note_etcd_change(self, module: str, result: dict[str, Any]) -> None:
         details = result.get("plan") or ()
         self.notes.add(

@@ -17,7 +17,8 @@ from ..module_utils._problem import to_one_line
 from ..plugin_utils._action import _api
 from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._facts._cluster_topology import Topology
-from ..plugin_utils._common._run_files import _applications, _implied_changes, _journal
+from ..plugin_utils._common._run_files import _applications, _journal
+from ..plugin_utils._operations._pools import _update_plan
 from ..plugin_utils._state._pki import _authority
 
 OBSERVABLE_STATES = ("present", "initialized")
@@ -153,7 +154,7 @@ def _note_changes(
             action=action,
             details=pool_nodes,
             host=_journal.CLUSTER,
-            implied_by=_implied_changes.find_causes_for_pool_nodes(topology),
+            implied_by=_update_plan.list_causes(topology),
         )
 
 

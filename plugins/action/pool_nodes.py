@@ -12,7 +12,8 @@ from typing import Any
 
 from ..plugin_utils._action import _api
 from ..plugin_utils._common._facts import _cluster_topology
-from ..plugin_utils._common._run_files import _implied_changes, _journal
+from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._operations._pools import _update_plan
 from ..plugin_utils._state._pki import _authority
 
 
@@ -37,7 +38,7 @@ class ActionModule(_api.ApiAction):
         )
         if result.get("changed"):
             action = "reset" if arguments.get("state") == "absent" else "update"
-            implied_by = _implied_changes.find_causes_for_pool_nodes(_cluster_topology.find_topology(task_vars))
+            implied_by = _update_plan.list_causes(_cluster_topology.find_topology(task_vars))
             self.notes.add(
                 kind="pools",
                 name="nodes",

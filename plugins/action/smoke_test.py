@@ -15,6 +15,7 @@ from ..module_utils._smoke import _model, _objects
 from ..plugin_utils._action import _api
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._run_files import _journal
 from ..plugin_utils._report import _smoke_report
 from ..plugin_utils._state._pki import _authority
 
@@ -47,6 +48,9 @@ def require_canary(pods: _model.CheckOutcome, canary: str) -> _model.CheckOutcom
 
 class ActionModule(_api.ApiAction):
     """Run all checks. The last one removes the objects, whatever the others have returned."""
+
+    def list_causes(self, host: str) -> list[_journal.Key]:
+        return [(host, *_journal.PODS), (_journal.CLUSTER, "pools", "nodes")]
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:

@@ -17,7 +17,7 @@ from ansible.plugins.action import ActionBase
 
 from .._common import _ansible
 from .._common._facts import _cluster_topology, _observation
-from .._common._run_files import _implied_changes, _journal, _new_hosts
+from .._common._run_files import _journal, _new_hosts
 from . import _arguments, _contact, _short_diff
 
 MAX_DETAILS = 100
@@ -49,6 +49,13 @@ class Action(ActionBase):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Do the work of the task, and return its result. Subclasses implement this instead of C(run)."""
         raise NotImplementedError
+
+    def list_causes(self, _host: str) -> list[_journal.Key]:
+        """Return the planned changes that imply a change of this task which the action has not described.
+
+        A module that cannot run in the preview needs them, so that an approved plan covers it.
+        """
+        return []
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Call L(perform), turn expected errors into a failed task, and write the changes to the journal."""
@@ -149,7 +156,7 @@ class Action(ActionBase):
             content=self._task.args,
             details=plan[:MAX_DETAILS] if isinstance(plan, list) else (),
             host=host,
-            implied_by=_implied_changes.find_causes_for_module(task.module, self._task.args, host=task.host),
+            implied_by=self.list_causes(task.host),
         )
 
 

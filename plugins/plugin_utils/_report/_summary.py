@@ -14,7 +14,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from ...module_utils._problem import show_hosts, to_one_line
 from .._action import _contact
 from .._action._contact_causes import ContactFailure
-from .._common._run_files._journal import CLUSTER, CONTROL_NODE, TASK, Change
+from .._common._run_files._journal import CLUSTER, CONTROL_NODE, PACKAGES, TASK, Change
 from . import _restarts, _run_report
 
 SHOWN_LINES = 40
@@ -56,7 +56,7 @@ PHRASES = {
     ("pools", "labels and taints"): "set labels and taints of the nodes of pools",
     ("pools", "nodes"): "{action} nodes of pools",
     ("program", "links"): "link the binaries",
-    ("system", "packages and firewall"): "prepare packages and firewall",
+    PACKAGES: "prepare packages and firewall",
     ("system", "trusted CAs"): "change the trusted CAs",
 }
 

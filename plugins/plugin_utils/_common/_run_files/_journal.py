@@ -34,6 +34,9 @@ CONTROL_NODE = "(control node)"
 
 TASK = "task"
 """The kind of a change that its action has not described. Its name is that of the task."""
+PODS = ("node", "pods")
+"""Kind and name of draining a node, ending its pods, and uncordoning it."""
+PACKAGES = ("system", "packages and firewall")
 
 FILE = "journal"
 _STEPS = "changed_steps"

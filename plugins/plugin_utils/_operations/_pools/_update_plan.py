@@ -10,7 +10,8 @@ from typing import Any
 
 from ....module_utils._kubernetes import _node_plan
 from ....module_utils._pools import _approval_plan, _model
-from ..._common._facts._cluster_topology import Pool
+from ..._common._facts._cluster_topology import Pool, Topology
+from ..._common._run_files._journal import CLUSTER, Key
 from ..._plan._rollout import _rollout_plan
 
 NodeSummary = Mapping[str, Any]
@@ -79,3 +80,14 @@ def _has_properties(node: NodeSummary, wanted: Mapping[str, Any]) -> bool:
         "spec": {"taints": node["taints"]},
     }
     return not _node_plan.build_metadata_patch(live, _node_plan.parse_node(wanted))
+
+
+def list_causes(topology: Topology | None) -> list[Key]:
+    """Return the planned changes that imply a change of pool nodes.
+
+    A machine may join between the preview and the new revision.
+    """
+    pools = topology.get("pools", {}) if topology else {}
+    objects = [f"Secret {_model.NAMESPACE}/{_model.get_secret_name(pool)}" for pool in pools]
+    objects.append(f"ConfigMap {_model.NAMESPACE}/{_model.APPROVER_OBJECT}")
+    return [(CLUSTER, "object", name) for name in objects]

@@ -8,6 +8,7 @@ import pytest
 from ansible import constants
 from ansible.errors import AnsibleActionFail
 
+from ansible_collections.quorate.kubernetes.plugins.action import host_module
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _gate
@@ -28,6 +29,8 @@ def run(result=None, *, notes=(), variables=(), module="new", **keywords):
     result = CHANGED if result is None else result
 
     class Action(_base.Action):
+        list_causes = host_module.ActionModule.list_causes
+
         def perform(self, _task_vars):
             for one in notes:
                 self.notes.add(**one)
