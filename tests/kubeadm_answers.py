@@ -13,7 +13,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import PrivateFormat
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _merge, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._adoption import _file_uses
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import _answer, _propose
@@ -100,9 +100,9 @@ def change(path, how, on=("m1",)):
             if not isinstance(how, dict):
                 place[last] = how(place[last]) if callable(how) else how
             elif isinstance(place[last], str):
-                place[last] = json.dumps(_settings.merge(yaml.safe_load(place[last]), how))
+                place[last] = json.dumps(_merge.merge(yaml.safe_load(place[last]), how))
             else:
-                place[last] = _settings.merge(place[last], how)
+                place[last] = _merge.merge(place[last], how)
 
     return edit
 

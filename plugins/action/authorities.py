@@ -32,7 +32,7 @@ from ..plugin_utils._state._pki import (
     _rotation_repair,
     _workspace,
 )
-from ..plugin_utils._state._records import _memory, _scale_record
+from ..plugin_utils._state._records import _defaults_record, _memory
 
 ARGUMENT_SPEC: dict[str, Any] = {
     "allow_workspace": {"type": "bool", "default": False},
@@ -91,7 +91,7 @@ class ActionModule(_base.LocalAction):
         changes: list[str] = []
         if topology:
             # Before the keys, because a cluster with keys and without a record has the narrow pod network.
-            changes += _scale_record.record(store, topology, apply=apply)
+            changes += _defaults_record.record(store, topology, apply=apply)
         if apply:
             if steps:
                 steps = maker.carry_out()

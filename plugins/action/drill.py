@@ -18,7 +18,7 @@ from ..module_utils._problem import to_one_line
 from ..plugin_utils._action import _arguments, _host_action
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._run_files import _run_folder
-from ..plugin_utils._operations._backup import _backups, _fitting, _keys, _progress, _snapshot, _snapshot_files
+from ..plugin_utils._operations._backup import _backups, _keys, _preparation, _progress, _snapshot, _snapshot_files
 from ..plugin_utils._operations._drill import _proof
 from ..plugin_utils._operations._drill._proof import DrillError
 from ..plugin_utils._report._status._model import find_newest_snapshot_time
@@ -28,7 +28,7 @@ from ..plugin_utils._state._pki import _authority
 from ..plugin_utils._state._remote import _client, _snapshots, _uploads
 
 ARGUMENT_SPEC: dict[str, Any] = {
-    **_fitting.ARGUMENT_SPEC,
+    **_preparation.ARGUMENT_SPEC,
     "etcd": {"type": "dict", "default": {}},
     "member_settings": {"type": "dict", "default": {}, "no_log": True},
     "own_encryption": {"type": "bool", "default": False},
@@ -53,7 +53,9 @@ class ActionModule(_host_action.HostAction):
         backups = _backups.BackupLocations.from_task(arguments, task_vars)
         if arguments["own_encryption"]:
             arguments["api_server_flags"] = {**arguments["api_server_flags"], _value_checks.ENCRYPTION_FLAG: "own"}
-        fitter = _fitting.SnapshotFitter(backups, arguments, _cluster_topology.get_topology(task_vars), self._display)
+        fitter = _preparation.SnapshotFitter(
+            backups, arguments, _cluster_topology.get_topology(task_vars), self._display
+        )
         try:
             self._display.display("Reading the snapshot and the keys")
             with tempfile.TemporaryDirectory(dir=_run_folder.path("drill").parent) as scratch:
@@ -71,14 +73,14 @@ class ActionModule(_host_action.HostAction):
         path: Path,
         *,
         source: str,
-        fitter: _fitting.SnapshotFitter,
+        fitter: _preparation.SnapshotFitter,
         scratch: Path,
         task_vars: dict[str, Any],
     ) -> dict[str, Any]:
         facts, content = self._read_snapshot(path)
         try:
             fitted = fitter.fit(path, copy=None if self._task.check_mode else scratch / "fitted.db")
-        except _fitting.ERRORS as error:
+        except _preparation.ERRORS as error:
             raise DrillError(f"A restore would refuse it. {error}") from None
         keys = _proof.verify_keys(
             content,

@@ -16,13 +16,13 @@ from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._run_files import _run_folder
 from ..plugin_utils._operations._backup import (
     _backups,
-    _fitting,
+    _preparation,
     _previewed,
     _snapshot,
     _snapshot_files,
     _snapshot_origin,
 )
-from ..plugin_utils._operations._copy import _copy_fitting, _source
+from ..plugin_utils._operations._copy import _copy_preparation, _source
 from ..plugin_utils._state._pki import _folder_owners
 from ..plugin_utils._state._remote import _uploads
 
@@ -40,7 +40,7 @@ class ActionModule(_base.LocalAction):
     """Check that a snapshot can be restored with the current keys, and write the copy that fits them."""
 
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
-        **_fitting.ARGUMENT_SPEC,
+        **_preparation.ARGUMENT_SPEC,
         "confirmed": {"type": "bool", "default": False},
         "copy_addresses": {"type": "list", "elements": "str", "default": []},
         "copy_keeps": {"type": "list", "elements": "str", "default": []},
@@ -59,18 +59,18 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         backups = _backups.BackupLocations.from_task(arguments, task_vars)
-        overrides = _fitting.Overrides(
+        overrides = _preparation.Overrides(
             lost_keys=arguments["lost_keys"], older_keys=arguments["older_keys"], skip_damaged=arguments["skip_damaged"]
         )
         topology = _cluster_topology.get_topology(task_vars)
         name = arguments["snapshot"]
         will_restore = arguments["state"] == "prepared"
-        fitter: _fitting.SnapshotFitter
+        fitter: _preparation.SnapshotFitter
         if arguments["copy_of"]:
             source, name = _find_original(arguments["copy_of"], name, directory=topology["directory"])
-            fitter = _copy_fitting.CopyFitter(backups, arguments, topology, self._display, overrides, source=source)
+            fitter = _copy_preparation.CopyFitter(backups, arguments, topology, self._display, overrides, source=source)
         else:
-            fitter = _fitting.SnapshotFitter(backups, arguments, topology, self._display, overrides)
+            fitter = _preparation.SnapshotFitter(backups, arguments, topology, self._display, overrides)
             # A copy may get its keys only later in the run.
             will_restore = will_restore or arguments["confirmed"]
         upload = backups.find_upload(name)
@@ -89,7 +89,7 @@ class ActionModule(_base.LocalAction):
                 fitter, path, sha256=facts["sha256"], writes_copy=will_restore and not self._task.check_mode
             )
             written = _snapshot_origin.read_last_write(path)
-        except _fitting.ERRORS as error:
+        except _preparation.ERRORS as error:
             verb = "changed" if arguments["state"] == "checked" else "stopped"
             raise _base.Refused(f"Nothing was {verb}. {error} {origin}".rstrip()) from None
 
@@ -151,7 +151,9 @@ def _describe_upload(upload: str, remote: _cluster_topology.Remote) -> str:
     return f"{origin} The newest snapshot from a control node is snapshots/{remote['snapshot']}."
 
 
-def _fit_once(fitter: _fitting.SnapshotFitter, path: Path, *, sha256: str, writes_copy: bool) -> tuple[str, list[str]]:
+def _fit_once(
+    fitter: _preparation.SnapshotFitter, path: Path, *, sha256: str, writes_copy: bool
+) -> tuple[str, list[str]]:
     """Return the file to restore and the notes. Take those of an earlier task, unless an input has changed since."""
     inputs = [str(path), sha256, writes_copy, fitter.hash_inputs()]
     earlier = _run_folder.read(RESULT_FILE)

@@ -16,7 +16,7 @@ from typing import Any
 from ..module_utils import _go_flags
 from ..module_utils._names import index_by_node_name
 from ..module_utils._pki import _model as _pki_model
-from ..module_utils._symptoms._model import get_field
+from ..module_utils._status._model import get_field
 from ..plugin_utils._action import _base, _contact
 from ..plugin_utils._common import _ansible, _git, _inventory_sources, _local
 from ..plugin_utils._common._facts import _cluster_topology

@@ -42,7 +42,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..module_utils import _settings
+from ..module_utils import _merge
 from ..plugin_utils._common._plain import to_plain
 from ..plugin_utils._settings._values._text_values import as_mapping
 
@@ -52,7 +52,7 @@ def merge_settings(_input: Mapping[str, Any], *layers: Any) -> dict[str, Any]:
     for layer in (_input, *layers):
         if not isinstance(layer, Mapping):
             raise AnsibleFilterError(f"merge_settings takes mappings, not {type(layer).__name__}: {layer!r}")
-    return _settings.merge(*(to_plain(layer) for layer in (_input, *layers)))
+    return _merge.merge(*(to_plain(layer) for layer in (_input, *layers)))
 
 
 class FilterModule:

@@ -177,7 +177,7 @@ from ..module_utils._addons import _observe as _addons
 from ..module_utils._etcd import _client as _etcd_client
 from ..module_utils._kubernetes import _api_servers, _cluster_state, _lease, _pod_events, _readiness
 from ..module_utils._kubernetes import _client as _kubernetes_client
-from ..module_utils._symptoms import _observe, _reader
+from ..module_utils._status import _observe, _reader
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_kubernetes_client.API_OPTIONS,

@@ -202,7 +202,7 @@ from ..module_utils._host import _abilities, _apparmor, _files, _host, _platform
 from ..module_utils._kubernetes import _client, _network_observe, _pod_network
 from ..module_utils._kubernetes import _observe as _kubernetes_observe
 from ..module_utils._pki import _observe as _pki_observe
-from ..module_utils._symptoms import _pod_dns, _shortages
+from ..module_utils._status import _pod_dns, _shortages
 
 if TYPE_CHECKING:
     from ..module_utils._host_observation import Report

@@ -12,7 +12,7 @@ from typing import Any
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model, _observe, _reader
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _model, _observe, _reader
 from tests.integration.api import harness
 
 from .cluster import ADMISSION, CRDS, NODE

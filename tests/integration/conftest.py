@@ -8,9 +8,9 @@ import pytest
 from xdist.scheduler import LoadScopeScheduling
 
 # The tests in each of these directories share an expensive fixture, such as an API server or a host, or a port.
-SHARED_FIXTURE = ("api", "certificates", "charts", "components", "logs", "manual", "network", "objects")
+SHARED_FIXTURE = ("api", "charts", "components", "logs", "manual", "network", "objects", "pki")
 # These tests measure no times, and run no program that has deadlines. They keep the processors busy, so `make test-lab` runs them apart from the others.
-UNTIMED = ("artifacts", "certificates", "compromised", "manual", "packages", "remote")
+UNTIMED = ("artifacts", "compromised", "manual", "packages", "pki", "remote")
 # These files have the longest tests, which mostly wait. If they came last, the other workers would have nothing to do.
 FIRST = ("test_version.py", "test_snapshot.py", "test_log_shipper.py")
 

@@ -12,7 +12,7 @@ import json
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Optional
 
-from .. import _settings
+from .. import _merge
 from .._names import find_closest_name, parse_ipv4_address, parse_ipv4_network
 from .._problem import show
 
@@ -87,7 +87,7 @@ def check_config(
         pods: the pod network.
         leases: whether flannel assigns the subnets of nodes, as it does with etcd as its store.
     """
-    wanted = _settings.merge({"Network": pods, "Backend": backend}, further)
+    wanted = _merge.merge({"Network": pods, "Backend": backend}, further)
     yield from _check_backend(wanted, place="flannel_network" if "Backend" in further else "flannel_backend")
     valid = True
     for name, value in further.items():

@@ -21,7 +21,7 @@ from .._settings._variables import _expressions, _reader, _unread_sources
 from .._settings._versions import _versions
 from . import _state_directory
 from ._pki import _archive, _authority, _ca_check
-from ._records import _files, _inventory_records, _memory, _pins, _scale_record, _version_record
+from ._records import _defaults_record, _files, _inventory_records, _memory, _pins, _version_record
 from ._witness import _pki_summary
 
 
@@ -184,7 +184,7 @@ class ClusterDirectory:
             image_digests=_pins.select_image_digests(self._checksums),
             asks_for_iptables=_other_tools.asks_for_iptables(run.parsed.other_installer_settings),
         )
-        inventory, scale_problems = _scale_record.with_scale(
+        inventory, scale_problems = _defaults_record.with_scale(
             inventory,
             self._store,
             abilities=run.arguments["abilities"],

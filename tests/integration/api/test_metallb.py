@@ -9,7 +9,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._addons import _model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _manifests_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _addons, _reader, _webhooks
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _addons, _reader, _webhooks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _metallb, _plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._addon_table import BUILT_IN
 from lab import definitions

@@ -25,14 +25,14 @@ from cryptography.hazmat.primitives import hashes, serialization
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import (
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import (
     _cluster_dns,
     _latency,
     _observe,
     _reader,
     _terminating,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _model as _symptoms_model
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _model as _probes
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _findings,
     _parse,
@@ -124,7 +124,7 @@ class Status:
         source = _reader.ApiReader(
             {"m1": self.cluster.server}, context=_client.build_module_context(access or self.cluster.access())
         )
-        answers = {question: {} for question in _symptoms_model.PROBE_NAMES}
+        answers = {question: {} for question in _probes.PROBE_NAMES}
         for question in questions:
             context = _reader.ProbeContext(
                 source, time.time() + later, "cluster.local", nodes, name_servers=self.name_servers
@@ -208,7 +208,7 @@ def test_module_asks_everything_and_changes_nothing(cluster, status):
     )
     dns = result["symptoms"].pop("dns")
     assert result["symptoms"] == {
-        one: {"symptoms": [], "failure": "", "limits": []} for one in _symptoms_model.PROBE_NAMES if one != "dns"
+        one: {"symptoms": [], "failure": "", "limits": []} for one in _probes.PROBE_NAMES if one != "dns"
     }
     assert [one["cause"] for one in dns["symptoms"]] == ["does not exist"]
     assert cluster.api.get("/api/v1/pods")["items"] == []

@@ -12,7 +12,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _addons, _reader
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _addons, _reader
 from tests.integration.api import harness
 from tests.integration.api.test_addons import TOPOLOGY
 

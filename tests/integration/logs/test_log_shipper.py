@@ -17,7 +17,7 @@ from urllib.request import urlopen
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _merge
 from lab import paths, platform
 from lab.versions import DEFAULT
 from tests.cluster import logs
@@ -75,7 +75,7 @@ class Host:
     @contextmanager
     def collector(self, endpoint: str, **changes: Any) -> Iterator[None]:
         """Run the collector with the configuration of a master, with the paths of this folder."""
-        config = _settings.merge(
+        config = _merge.merge(
             logs.config(KINDS, log_shipper_endpoint=endpoint, masters_audit_directory=str(self.audit_log.parent)),
             {
                 "extensions": {

@@ -7,7 +7,7 @@ import dataclasses
 import pytest
 import yaml
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._settings import merge
+from ansible_collections.quorate.kubernetes.plugins.module_utils._merge import merge
 from lab import paths, platform
 from lab.versions import NEWEST
 from tests.config_files import ACCEPTED, REFUSED

@@ -28,8 +28,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki imp
     _rotation_repair,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
+    _defaults_record,
     _memory,
-    _scale_record,
     _version_record,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _state_plan
@@ -94,7 +94,7 @@ class Seams:
     def _leave_out_other_subjects(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """The model has no versions and no size, and its processes always run with the files of their host."""
         monkeypatch.setattr(_version_record, "reconcile_versions", always(()))
-        monkeypatch.setattr(_scale_record, "record", lambda *_arguments, **_options: [])
+        monkeypatch.setattr(_defaults_record, "record", lambda *_arguments, **_options: [])
         monkeypatch.setattr(_rotation_progress, "find_outdated_hosts", always({}))
         monkeypatch.setattr(_rotation_repair, "find_cut_off_processes", always(()))
 

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import LAST_BACKUP
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import LAST_BACKUP
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock._claim import RECORDS
 from tests.bench.played.cluster import Cluster
 

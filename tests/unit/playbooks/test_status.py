@@ -14,7 +14,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import PROBE_NAMES
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import PROBE_NAMES
 from tests import observations
 
 ROOT = Path(__file__).resolve().parents[3]

@@ -15,7 +15,7 @@ import urllib.parse
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ....module_utils import _settings, _version
+from ....module_utils import _merge, _version
 from ....module_utils._components import _containerd_imports
 from ....module_utils._problem import show
 from . import _toml
@@ -90,7 +90,7 @@ def _build_handler(runtime: str, settings: Mapping[str, Any]) -> dict[str, Any]:
         CONTAINERD: {"runtime_type": "io.containerd.runc.v2", "options": {"BinaryName": path, "SystemdCgroup": True}},
         CRIO: {"runtime_path": path},
     }
-    return _settings.merge(defaults[runtime] if path else {}, native_settings)
+    return _merge.merge(defaults[runtime] if path else {}, native_settings)
 
 
 def _build_registry_files(runtime: str, registries: Mapping[str, Any]) -> list[dict[str, Any]]:

@@ -10,7 +10,7 @@ import itertools
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from ....module_utils import _settings, _version
+from ....module_utils import _merge, _version
 from ....module_utils._artifacts._plan import USER_DEFINED, Artifact, ArtifactError
 from ..._common import _ansible
 from ..._common._facts import _cluster_topology
@@ -161,7 +161,7 @@ def collect_system_packages(templar: Any, task_vars: Mapping[str, Any]) -> dict[
         )
         if evaluator.evaluate_for_roles("node_packages_from_bundle"):
             node_packages = evaluator.evaluate_for_roles("node_packages")
-            node_packages = _settings.merge(node_packages, evaluator.evaluate_for_roles("node_extra_packages"))
+            node_packages = _merge.merge(node_packages, evaluator.evaluate_for_roles("node_extra_packages"))
             package_lists.append(_system_packages.list_needed(topology, kinds=host["kinds"], of_node=node_packages))
     return _system_packages.group_by_manager(package_lists) if package_lists else {}
 

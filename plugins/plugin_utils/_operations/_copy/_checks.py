@@ -14,13 +14,13 @@ from ....module_utils._problem import Problem, show
 from ..._settings._application_checks import ADDRESSES, parse_range
 from ..._settings._model import NONE, Inventory, ProblemTexts
 from ..._settings._variables._value_checks import ENCRYPTION_FLAG
-from .._backup import _fitting, _snapshot
+from .._backup import _preparation, _snapshot
 from . import _source
 
 VARIABLE = "restore_copy_of"
 BACKUP_DIRECTORIES = ("etcd_snapshot_destination", "pki_archive_directory")
 # With these, API servers could have keys of the original, or would not find the objects that hold the workloads.
-REFUSED_FLAGS = (ENCRYPTION_FLAG, *_fitting.SIGNING_KEY_FLAGS, "service-account-signing-key-file", "etcd-prefix")
+REFUSED_FLAGS = (ENCRYPTION_FLAG, *_preparation.SIGNING_KEY_FLAGS, "service-account-signing-key-file", "etcd-prefix")
 _POD_PREFIX = re.compile(r"[a-z0-9-]+/[a-z0-9.-]*")
 _OBJECT_NAME = re.compile(r"[a-z0-9.-]+/([^\s*]+|[^\s*]*\*)")
 _ADMISSION = "ValidatingAdmissionPolicy"

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: the checks of the playbook drill, which tests that a backup can be restored.
 
-They add to those of a restore, in _operations/_backup/_fitting.py. The archives alone have to have each key, and the throwaway etcd
+They add to those of a restore, in _operations/_backup/_preparation.py. The archives alone have to have each key, and the throwaway etcd
 has to have the values of the file. Only their digests come from the host, and no key goes there.
 """
 

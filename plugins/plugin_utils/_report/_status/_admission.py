@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from ....module_utils._problem import ERROR, WARNING, Finding
-from ....module_utils._symptoms import _model as _symptoms_model
-from ....module_utils._symptoms._model import Symptom
+from ....module_utils._status import _model as _probes
+from ....module_utils._status._model import Symptom
 from . import _symptoms
 from ._model import ClusterFacts
 from ._terms import ADMISSION
 
 DRY_RUN_COMMAND = (
-    f"kubectl --namespace=default run {_symptoms_model.DRY_RUN_NAME} --image={_symptoms_model.DRY_RUN_IMAGE} --dry-run=server"
-    f" --as={_symptoms_model.DRY_RUN_USER}"
+    f"kubectl --namespace=default run {_probes.DRY_RUN_NAME} --image={_probes.DRY_RUN_IMAGE} --dry-run=server"
+    f" --as={_probes.DRY_RUN_USER}"
 )
 
 
@@ -31,9 +31,9 @@ def _is_caused_by(refusal: Symptom, webhooks: Iterable[Symptom]) -> bool:
 
 def check_webhooks(facts: ClusterFacts) -> Iterator[Finding]:
     """Report webhooks that cannot be called, with one finding for each backend."""
-    refusals = _symptoms.get_symptoms(facts, _symptoms_model.POD_CREATION)
-    webhooks = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOKS)
-    blockers = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOK_PODS)
+    refusals = _symptoms.get_symptoms(facts, _probes.POD_CREATION)
+    webhooks = _symptoms.get_symptoms(facts, _probes.WEBHOOKS)
+    blockers = _symptoms.get_symptoms(facts, _probes.WEBHOOK_PODS)
     for group in _symptoms.group_symptoms(webhooks, key=lambda webhook: webhook.cause):
         first = group[0]
         names = _symptoms.format_subjects(group)
@@ -57,8 +57,8 @@ def check_webhooks(facts: ClusterFacts) -> Iterator[Finding]:
 
 def check_pod_creation(facts: ClusterFacts) -> Iterator[Finding]:
     """Report API servers that have refused a pod in a dry run, unless a webhook that is down explains it."""
-    webhooks = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOKS)
-    all_refusals = _symptoms.get_symptoms(facts, _symptoms_model.POD_CREATION)
+    webhooks = _symptoms.get_symptoms(facts, _probes.WEBHOOKS)
+    all_refusals = _symptoms.get_symptoms(facts, _probes.POD_CREATION)
     refusals = [refusal for refusal in all_refusals if not _is_caused_by(refusal, webhooks)]
     ready_servers = {name for name, server in facts.api.servers.items() if not server.cause}
     refusing_servers = {refusal.subject for refusal in refusals}

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from ....module_utils._etcd import _maintenance_plan, _quorum
 from ....module_utils._kubernetes import _cluster_state
 from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts
-from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._status import _model as _probes
 from ..._state._etcd_data import _recovery_plan
 from . import _symptoms
 from ._model import ClusterFacts
@@ -177,10 +177,10 @@ def check_virtual_address(facts: ClusterFacts) -> Iterator[Finding]:
 
 def check_leaders(facts: ClusterFacts) -> Iterator[Finding]:
     """Report controllers without a leader. A process that runs may still hang, or be unable to write its Lease."""
-    for symptom in _symptoms.get_symptoms(facts, _symptoms_model.LEADERS):
+    for symptom in _symptoms.get_symptoms(facts, _probes.LEADERS):
         component = symptom.subject
         what = f"{component} has no working leader: {symptom.cause}"
-        if component == _symptoms_model.CLOUD_CONTROLLER:
+        if component == _probes.CLOUD_CONTROLLER:
             if facts.topology["has_cloud_provider"]:
                 yield Finding(ERROR, what, _symptoms.format_kubectl(symptom), category=API, since=symptom.since)
         elif component in _cluster_state.CONTROLLERS and component not in facts.settings.without_election:
@@ -203,7 +203,7 @@ def _choose_master_to_inspect(facts: ClusterFacts, component: str, *, last_leade
 
 
 def check_aggregated_apis(facts: ClusterFacts) -> Iterator[Finding]:
-    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.AGGREGATED_APIS)
+    symptoms = _symptoms.get_symptoms(facts, _probes.AGGREGATED_APIS)
     for group in _symptoms.group_symptoms(symptoms):
         first = group[0]
         names = _symptoms.format_subjects(group)

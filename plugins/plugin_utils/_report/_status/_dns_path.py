@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from ....module_utils._host_observation import Dns
 from ....module_utils._problem import ERROR, WARNING, Finding, Severity, show_hosts
 from ....module_utils._smoke import _dns
-from ....module_utils._symptoms import _cluster_dns
-from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._status import _cluster_dns
+from ....module_utils._status import _model as _probes
 from . import _symptoms
 from ._model import ClusterFacts
 from ._parse import sanitize_text
@@ -81,7 +81,7 @@ def _is_silence_explained(facts: ClusterFacts, node: str, dns: Dns, *, policies:
         return True
     if facts.topology["services"]["dns"] in dns["servers"]:
         # While one of the servers is silent, queries fail on random nodes.
-        return bool(_symptoms.get_symptoms(facts, _symptoms_model.DNS))
+        return bool(_symptoms.get_symptoms(facts, _probes.DNS))
     # The DaemonSet of a node-local cache may leave out a node that takes no pods.
     return dns["pods"] is None and node in facts.api.nodes and bool(facts.api.nodes[node].taints)
 
@@ -92,10 +92,10 @@ def check_external_names(facts: ClusterFacts) -> Iterator[Finding]:
     # The first master that could be observed runs the probes.
     master = next((name for name in facts.topology["masters"] if name in name_servers), "")
 
-    def has_other_servers(symptom: _symptoms_model.Symptom) -> bool:
+    def has_other_servers(symptom: _probes.Symptom) -> bool:
         return symptom.node in name_servers and name_servers[symptom.node] != name_servers.get(master)
 
-    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.EXTERNAL_DNS)
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _probes.EXTERNAL_DNS)
     for group in _symptoms.group_symptoms(symptoms, key=has_other_servers):
         first = group[0]
         nodes = _symptoms.list_nodes(group)

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ....module_utils._problem import WARNING, Finding, show_hosts
-from ....module_utils._symptoms import _model as _symptoms_model
-from ....module_utils._symptoms._model import Symptom
+from ....module_utils._status import _model as _probes
+from ....module_utils._status._model import Symptom
 from . import _symptoms
 from ._model import ClusterFacts
 from ._terms import ADMISSION, API, ETCD, format_ssh
@@ -21,19 +21,19 @@ SHOW_LOAD = "vmstat 1 5"
 
 def check_latency(facts: ClusterFacts) -> Iterator[Finding]:
     """Report a slow API. It still works, and a peak of load looks the same, so each finding is a warning."""
-    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.LATENCY)
+    symptoms = _symptoms.get_symptoms(facts, _probes.LATENCY)
     symptoms = [symptom for symptom in symptoms if not _is_explained(facts, symptom)]
     for group in _symptoms.group_symptoms(symptoms, key=lambda symptom: symptom.kind):
         first = group[0]
         names = _symptoms.format_subjects(group)
-        if first.kind == _symptoms_model.SLOW_WEBHOOK:
+        if first.kind == _probes.SLOW_WEBHOOK:
             what = f"the API is slow: the webhook {names} {first.cause}"
             command = "kubectl describe mutatingwebhookconfigurations,validatingwebhookconfigurations"
             yield Finding(WARNING, what, command, category=ADMISSION)
-        elif first.kind == _symptoms_model.THROTTLED:
+        elif first.kind == _probes.THROTTLED:
             what = f"the API throttles the clients of the FlowSchema {names}: {first.cause}"
             yield Finding(WARNING, what, _symptoms.format_kubectl(first), category=API)
-        elif first.kind == _symptoms_model.SLOW_ETCD:
+        elif first.kind == _probes.SLOW_ETCD:
             yield _report_etcd(facts, first)
         else:
             yield from _report_servers(facts, group)
@@ -41,10 +41,10 @@ def check_latency(facts: ClusterFacts) -> Iterator[Finding]:
 
 def _is_explained(facts: ClusterFacts, symptom: Symptom) -> bool:
     """Whether an earlier check has reported the cause."""
-    if symptom.kind == _symptoms_model.SLOW_WEBHOOK:
-        unreachable = _symptoms.get_symptoms(facts, _symptoms_model.WEBHOOKS)
+    if symptom.kind == _probes.SLOW_WEBHOOK:
+        unreachable = _symptoms.get_symptoms(facts, _probes.WEBHOOKS)
         return any(webhook.subject == symptom.subject for webhook in unreachable)
-    return symptom.kind != _symptoms_model.THROTTLED and ETCD in facts.broken
+    return symptom.kind != _probes.THROTTLED and ETCD in facts.broken
 
 
 def _report_etcd(facts: ClusterFacts, symptom: Symptom) -> Finding:

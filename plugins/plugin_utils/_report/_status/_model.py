@@ -16,7 +16,7 @@ from typing import Any
 from ....module_utils import _host_observation, _timestamp
 from ....module_utils._effects import Difference
 from ....module_utils._problem import Finding
-from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._status import _model as _probes
 from ..._action._contact_causes import ContactFailure
 from ..._common._facts._cluster_topology import Topology, get_maintenance
 from ..._state._pki import _rotation_repair
@@ -245,7 +245,7 @@ class ApiState:
     addons: tuple[SystemWorkload, ...] = ()
     addon_records: tuple[str, ...] = ()
     unread: tuple[str, ...] = ()
-    symptoms: Mapping[str, _symptoms_model.ProbeResult] = dataclasses.field(default_factory=dict)
+    symptoms: Mapping[str, _probes.ProbeResult] = dataclasses.field(default_factory=dict)
 
     @property
     def is_ready(self) -> bool:

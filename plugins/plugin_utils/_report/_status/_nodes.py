@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterator
 from ....module_utils._names import to_node_name
 from ....module_utils._pools._model import POOL
 from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts
-from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._status import _model as _probes
 from ..._common._facts._cluster_topology import get_maintenance
 from . import _symptoms, _unfinished_runs
 from ._model import ClusterFacts
@@ -47,7 +47,7 @@ def check_ready(facts: ClusterFacts) -> Iterator[Finding]:
 
 def check_conditions(facts: ClusterFacts) -> Iterator[Finding]:
     """Report bad node conditions, such as DiskPressure."""
-    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.CONDITIONS)
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _probes.CONDITIONS)
     for group in _symptoms.group_symptoms(symptoms, key=lambda symptom: symptom.subject):
         first = group[0]
         names = _symptoms.list_nodes(group)
@@ -81,7 +81,7 @@ def check_shortages(facts: ClusterFacts) -> Iterator[Finding]:
 def check_kubelets(facts: ClusterFacts) -> Iterator[Finding]:
     """Report Ready nodes whose kubelet an API server does not reach. Nodes that miss the same masters share a finding."""
     broken_masters = facts.get_broken_hosts(API)
-    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.KUBELETS)
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _probes.KUBELETS)
     symptoms = [symptom for symptom in symptoms if symptom.subject not in broken_masters]
     for group in _symptoms.group_symptoms(symptoms):
         masters_by_node = group_hosts((symptom.node, symptom.subject) for symptom in group)
@@ -91,7 +91,7 @@ def check_kubelets(facts: ClusterFacts) -> Iterator[Finding]:
                 f"logs and exec fail on {show_hosts(names)}, "
                 f"because the API server on {show_hosts(masters)} does not reach kubelet there: {cause}"
             )
-            if _symptoms_model.SILENT in cause:
+            if _probes.SILENT in cause:
                 what += ". A firewall may block it"
             command = f"kubectl get --raw=/api/v1/nodes/{to_node_name(min(names))}/proxy/healthz"
             yield Finding(ERROR, what, command, names, category=NODES)
@@ -156,7 +156,7 @@ def _check_cloud_taints(facts: ClusterFacts) -> Iterator[Finding]:
 
 def _check_other_taints(facts: ClusterFacts, blocking: Collection[str]) -> Iterator[Finding]:
     """Report stale taints of Kubernetes. Those of users and other software count only on the nodes in C(blocking)."""
-    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.TAINTS)
+    symptoms = _symptoms.get_symptoms(facts, _probes.TAINTS)
     stale = {(symptom.node, symptom.subject): symptom.cause for symptom in symptoms}
     tainted = []
     for name, node in facts.api.nodes.items():

@@ -24,7 +24,7 @@ from ....module_utils._host_observation import Observation, Unit
 from ....module_utils._kubernetes import _cloud_plan
 from ....module_utils._node_network._model import IPTABLES_VARIANTS
 from ....module_utils._pools import _model as _pools_model
-from ....module_utils._symptoms import _model as _symptoms_model
+from ....module_utils._status import _model as _probes
 from ....module_utils._timestamp import parse_api_time
 from ..._common._facts import _cluster_topology
 from ..._common._formats import _x509
@@ -286,7 +286,7 @@ def parse_api(result: Any, *, hosts: Mapping[str, str]) -> ApiState:
     symptoms = {}
     if any(not server.cause for server in servers.values()):
         probe_results = _as_mapping(result.get("symptoms"))
-        for probe in _symptoms_model.PROBE_NAMES:
+        for probe in _probes.PROBE_NAMES:
             symptoms[probe] = _parse_probe_result(probe_results.get(probe), hosts=hosts)
     nodes = {}
     for entry in _as_mappings(result.get("nodes")):
@@ -303,20 +303,20 @@ def parse_api(result: Any, *, hosts: Mapping[str, str]) -> ApiState:
     )
 
 
-def _parse_probe_result(entry: Any, *, hosts: Mapping[str, str]) -> _symptoms_model.ProbeResult:
+def _parse_probe_result(entry: Any, *, hosts: Mapping[str, str]) -> _probes.ProbeResult:
     if not isinstance(entry, Mapping):
-        return _symptoms_model.ProbeResult(failure="the master returned no answer")
-    return _symptoms_model.ProbeResult(
+        return _probes.ProbeResult(failure="the master returned no answer")
+    return _probes.ProbeResult(
         symptoms=tuple(_parse_symptom(symptom, hosts=hosts) for symptom in _as_mappings(entry.get("symptoms"))),
         failure=sanitize_text(entry.get("failure")),
         limits=_sanitize_texts(entry.get("limits")),
     )
 
 
-def _parse_symptom(entry: Mapping[str, Any], *, hosts: Mapping[str, str]) -> _symptoms_model.Symptom:
+def _parse_symptom(entry: Mapping[str, Any], *, hosts: Mapping[str, str]) -> _probes.Symptom:
     node = _sanitize_optional_name(entry.get("node"))
     since = _as_number(entry.get("since"))
-    return _symptoms_model.Symptom(
+    return _probes.Symptom(
         subject=sanitize_text(entry.get("subject")),
         cause=sanitize_text(entry.get("cause")),
         is_serious=entry.get("is_serious") is True,

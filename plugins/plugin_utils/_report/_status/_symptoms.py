@@ -11,32 +11,32 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 
 from ....module_utils import _problem
 from ....module_utils._problem import ERROR, WARNING, Finding, Severity
-from ....module_utils._symptoms import _model as _symptoms_model
-from ....module_utils._symptoms._model import Symptom
+from ....module_utils._status import _model as _probes
+from ....module_utils._status._model import Symptom
 from ._model import ClusterFacts
 from ._terms import ADDONS, ADMISSION, API, BACKUPS, DNS, NETWORK, NODES, WORKLOADS
 
 PROBE_TOPICS = {
-    _symptoms_model.CONDITIONS: (NODES, "conditions of nodes"),
-    _symptoms_model.TAINTS: (NODES, "taints of nodes"),
-    _symptoms_model.KUBELETS: (NODES, "the connections from API servers to kubelets"),
-    _symptoms_model.LEADERS: (API, "leaders"),
-    _symptoms_model.AGGREGATED_APIS: (API, "aggregated APIs"),
-    _symptoms_model.WEBHOOKS: (ADMISSION, "webhooks"),
-    _symptoms_model.POD_CREATION: (ADMISSION, "the creation of pods"),
-    _symptoms_model.CONTROLLERS: (WORKLOADS, "refused pods"),
-    _symptoms_model.SCHEDULING: (WORKLOADS, "unscheduled pods"),
-    _symptoms_model.SANDBOXES: (WORKLOADS, "sandboxes"),
-    _symptoms_model.TERMINATING: (WORKLOADS, "objects in Terminating"),
-    _symptoms_model.DNS: (DNS, "DNS"),
-    _symptoms_model.ADDONS: (ADDONS, "add-ons and charts"),
-    _symptoms_model.EXTERNAL_DNS: (DNS, "external names"),
-    _symptoms_model.VOLUMES: (WORKLOADS, "volumes"),
-    _symptoms_model.SIGNING_REQUESTS: (WORKLOADS, "CertificateSigningRequests"),
-    _symptoms_model.ENDED_PODS: (WORKLOADS, "ended pods"),
-    _symptoms_model.WEBHOOK_PODS: (ADMISSION, "the pods of webhooks"),
-    _symptoms_model.LATENCY: (API, "the speed of the API"),
-    _symptoms_model.VOLUME_BACKUPS: (BACKUPS, "the backups of volumes"),
+    _probes.CONDITIONS: (NODES, "conditions of nodes"),
+    _probes.TAINTS: (NODES, "taints of nodes"),
+    _probes.KUBELETS: (NODES, "the connections from API servers to kubelets"),
+    _probes.LEADERS: (API, "leaders"),
+    _probes.AGGREGATED_APIS: (API, "aggregated APIs"),
+    _probes.WEBHOOKS: (ADMISSION, "webhooks"),
+    _probes.POD_CREATION: (ADMISSION, "the creation of pods"),
+    _probes.CONTROLLERS: (WORKLOADS, "refused pods"),
+    _probes.SCHEDULING: (WORKLOADS, "unscheduled pods"),
+    _probes.SANDBOXES: (WORKLOADS, "sandboxes"),
+    _probes.TERMINATING: (WORKLOADS, "objects in Terminating"),
+    _probes.DNS: (DNS, "DNS"),
+    _probes.ADDONS: (ADDONS, "add-ons and charts"),
+    _probes.EXTERNAL_DNS: (DNS, "external names"),
+    _probes.VOLUMES: (WORKLOADS, "volumes"),
+    _probes.SIGNING_REQUESTS: (WORKLOADS, "CertificateSigningRequests"),
+    _probes.ENDED_PODS: (WORKLOADS, "ended pods"),
+    _probes.WEBHOOK_PODS: (ADMISSION, "the pods of webhooks"),
+    _probes.LATENCY: (API, "the speed of the API"),
+    _probes.VOLUME_BACKUPS: (BACKUPS, "the backups of volumes"),
 }
 """The category of each probe, and what it is about."""
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ....module_utils._problem import WARNING, Finding
-from ....module_utils._symptoms import _model as _symptoms_model
-from ....module_utils._symptoms._model import LAST_BACKUP, Symptom
+from ....module_utils._status import _model as _probes
+from ....module_utils._status._model import LAST_BACKUP, Symptom
 from . import _symptoms
 from ._model import ClusterFacts
 from ._terms import BACKUPS, DAY, format_days
@@ -18,7 +18,7 @@ PAGE = "docs/volumes.md"
 
 
 def check_volume_backups(facts: ClusterFacts) -> Iterator[Finding]:
-    for symptom in _symptoms.get_symptoms(facts, _symptoms_model.VOLUME_BACKUPS):
+    for symptom in _symptoms.get_symptoms(facts, _probes.VOLUME_BACKUPS):
         if symptom.cause != LAST_BACKUP:
             what = f"{symptom.subject} {symptom.cause}"
             yield Finding(WARNING, what, _suggest_inspection(symptom), category=BACKUPS, since=symptom.since)
@@ -45,7 +45,7 @@ def build_notes(facts: ClusterFacts) -> Iterator[dict[str, str]]:
 
 
 def _list_claims(facts: ClusterFacts) -> Sequence[Symptom]:
-    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.VOLUME_BACKUPS)
+    symptoms = _symptoms.get_symptoms(facts, _probes.VOLUME_BACKUPS)
     return [symptom for symptom in symptoms if symptom.cause == LAST_BACKUP]
 
 

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from ....module_utils._components import _runtime_damage
 from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts
-from ....module_utils._symptoms import _model as _symptoms_model
-from ....module_utils._symptoms._model import Symptom
+from ....module_utils._status import _model as _probes
+from ....module_utils._status._model import Symptom
 from ..._settings._hosts import _runtime_rebuild
 from . import _dns_path, _symptoms
 from ._model import ClusterFacts
@@ -33,7 +33,7 @@ def check_addons(facts: ClusterFacts) -> Iterator[Finding]:
             reported.add((kind, "kube-system", workload.name))
     if facts.api.is_complete:
         yield from _check_addons_installed(facts)
-    for symptom in _symptoms.get_symptoms(facts, _symptoms_model.ADDONS):
+    for symptom in _symptoms.get_symptoms(facts, _probes.ADDONS):
         if (symptom.kind, symptom.namespace, symptom.name) not in reported:
             what = f"{symptom.subject} is not ready: {symptom.cause}"
             yield Finding(_symptoms.get_severity(symptom), what, _suggest_command(facts, symptom), category=ADDONS)
@@ -63,10 +63,10 @@ def check_dns(facts: ClusterFacts) -> Iterator[Finding]:
     """Report problems of the Service kube-dns and of the CoreDNS pods."""
     if not facts.settings.coredns:
         return
-    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.DNS)
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _probes.DNS)
     for group in _symptoms.group_symptoms(symptoms):
         first = group[0]
-        if first.cause.startswith(_symptoms_model.OTHER_ADDRESS) and not _dns_path.is_usual_address_used(facts):
+        if first.cause.startswith(_probes.OTHER_ADDRESS) and not _dns_path.is_usual_address_used(facts):
             continue
         if first.kind == "pod":
             yield from _report_dns_pods(facts, group)
@@ -78,7 +78,7 @@ def check_dns(facts: ClusterFacts) -> Iterator[Finding]:
 def _report_dns_pods(facts: ClusterFacts, group: Sequence[Symptom]) -> Iterator[Finding]:
     first = group[0]
     what = f"CoreDNS on {show_hosts(_symptoms.list_nodes(group))} {first.cause}"
-    if not first.cause.startswith(_symptoms_model.SILENT):
+    if not first.cause.startswith(_probes.SILENT):
         command = f"kubectl --namespace=kube-system logs --tail=20 {first.name}"
         yield Finding(ERROR, what, command, category=DNS, since=first.since)
         return
@@ -103,7 +103,7 @@ def _build_findings(symptoms: Iterable[Symptom], template: str) -> Iterator[Find
 
 def check_controllers(facts: ClusterFacts) -> Iterator[Finding]:
     """Report workloads that get no pods, unless a broken control plane or broken admission explains it."""
-    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.CONTROLLERS)
+    symptoms = _symptoms.get_symptoms(facts, _probes.CONTROLLERS)
     if API in facts.broken:
         symptoms = [symptom for symptom in symptoms if not symptom.is_serious]
     if ADMISSION in facts.broken:
@@ -116,7 +116,7 @@ def check_controllers(facts: ClusterFacts) -> Iterator[Finding]:
 def check_scheduling(facts: ClusterFacts) -> Iterator[Finding]:
     """Report unscheduled pods, unless a broken control plane or broken nodes explain them."""
     symptoms = []
-    for symptom in _symptoms.get_symptoms(facts, _symptoms_model.SCHEDULING):
+    for symptom in _symptoms.get_symptoms(facts, _probes.SCHEDULING):
         explaining_category = API if symptom.is_serious else NODES
         if explaining_category not in facts.broken:
             symptoms.append(symptom)
@@ -125,7 +125,7 @@ def check_scheduling(facts: ClusterFacts) -> Iterator[Finding]:
 
 def check_sandboxes(facts: ClusterFacts) -> Iterator[Finding]:
     """Report pods that get no sandbox. Suggest a rebuild if the error shows that the runtime's data is damaged."""
-    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.SANDBOXES)
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _probes.SANDBOXES)
     for finding in _build_findings(symptoms, "pods get no sandbox on {nodes}, such as {subjects}"):
         hosts = [name for name in finding.hosts if name in facts.hosts]
         if hosts and _runtime_damage.find_damage(finding.what):
@@ -136,7 +136,7 @@ def check_sandboxes(facts: ClusterFacts) -> Iterator[Finding]:
 
 
 def check_terminating(facts: ClusterFacts) -> Iterator[Finding]:
-    symptoms = _symptoms.get_unexplained_symptoms(facts, _symptoms_model.TERMINATING)
+    symptoms = _symptoms.get_unexplained_symptoms(facts, _probes.TERMINATING)
     # Each finalizer is a cause of its own, also if its name has a digit.
     for group in _symptoms.group_symptoms(symptoms, key=lambda symptom: (symptom.kind, symptom.cause)):
         first = group[0]
@@ -149,19 +149,19 @@ def check_terminating(facts: ClusterFacts) -> Iterator[Finding]:
 
 
 def check_volumes(facts: ClusterFacts) -> Iterator[Finding]:
-    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.VOLUMES)
+    symptoms = _symptoms.get_symptoms(facts, _probes.VOLUMES)
     return _build_findings(symptoms, "no volume is provisioned for the claim {subjects}")
 
 
 def check_ended_pods(facts: ClusterFacts) -> Iterator[Finding]:
-    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.ENDED_PODS)
+    symptoms = _symptoms.get_symptoms(facts, _probes.ENDED_PODS)
     for finding in _build_findings(symptoms, "no controller replaces the ended pod {subjects}"):
         yield dataclasses.replace(finding, what=f"{finding.what}. See docs/maintenance.md#applications-do-not-return")
 
 
 def check_signing_requests(facts: ClusterFacts) -> Iterator[Finding]:
     """Report approved requests without a certificate, with one finding for each signer."""
-    symptoms = _symptoms.get_symptoms(facts, _symptoms_model.SIGNING_REQUESTS)
+    symptoms = _symptoms.get_symptoms(facts, _probes.SIGNING_REQUESTS)
     for group in _symptoms.group_symptoms(symptoms, key=lambda symptom: symptom.cause):
         first = group[0]
         signer = first.cause

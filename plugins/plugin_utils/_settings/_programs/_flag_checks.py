@@ -12,9 +12,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ....module_utils import _duration, _go_flags
+from ....module_utils._merge import merge
 from ....module_utils._names import parse_ipv4_network, to_node_name
 from ....module_utils._problem import Effect, Problem, show
-from ....module_utils._settings import merge
 from ..._common._formats._unit_arguments import format_flag_value
 from .. import _cluster_checks
 from .._hosts import _label_checks

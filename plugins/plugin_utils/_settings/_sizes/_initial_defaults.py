@@ -8,7 +8,7 @@ file scale.json, and templates of users read C(cluster_topology.scale), so these
 are about the size. The record is in the directory of the CAs, because no run can change a cluster without that.
 
 Every cluster gets a new default with its next run, even if that restarts a component. Only a default that could break
-running workloads gets a field in L(ScaleRecord) and a line in NEW_CLUSTER_DEFAULTS. C(_state/_records/_scale_record.py) turns
+running workloads gets a field in L(ScaleRecord) and a line in NEW_CLUSTER_DEFAULTS. C(_state/_records/_defaults_record.py) turns
 it on for new clusters.
 """
 

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from ....module_utils import _duration, _go_flags
+from ....module_utils._merge import merge
 from ....module_utils._problem import Effect, Problem, show_name
-from ....module_utils._settings import merge
 from ..._common._formats._unit_arguments import format_flag_value
 from . import _kubelet_rules, _text_formats
 

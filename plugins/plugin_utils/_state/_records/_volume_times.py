@@ -12,7 +12,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from ....module_utils._symptoms._model import LAST_BACKUP
+from ....module_utils._status._model import LAST_BACKUP
 
 MAX_CLAIMS = 20
 """Each run fetches the records, so they have only the claims with the oldest backups."""

@@ -9,7 +9,7 @@ import copy
 from collections.abc import Iterator
 from typing import Any
 
-from .....module_utils import _go_flags, _settings
+from .....module_utils import _go_flags, _merge
 from .....module_utils._adoption import _survey_model
 from .....module_utils._adoption._survey_model import API_SERVER
 from .....module_utils._problem import Problem, show
@@ -72,7 +72,7 @@ def _build_jwt_authenticator(host: KubeadmHost) -> dict[str, Any]:
         claim, _equals, value = requirement.partition("=")
         rules.append({"claim": claim.strip(), "requiredValue": value.strip()})
     # merge() drops the keys whose value is None.
-    return _settings.merge({"issuer": issuer, "claimMappings": mappings, "claimValidationRules": rules or None})
+    return _merge.merge({"issuer": issuer, "claimMappings": mappings, "claimValidationRules": rules or None})
 
 
 def check_authorization(_cluster: KubeadmCluster, host: KubeadmHost) -> Iterator[SurveyResult]:

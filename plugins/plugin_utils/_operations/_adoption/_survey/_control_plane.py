@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from typing import Any
 
-from .....module_utils import _settings
+from .....module_utils import _merge
 from .....module_utils._adoption import _survey_model
 from .....module_utils._adoption._survey_model import API_SERVER, CONTROLLERS, DIRECTORY, PKI, SCHEDULER
 from .....module_utils._problem import Problem, show_name
@@ -167,7 +167,7 @@ def _build_scheduler_config(host: KubeadmHost) -> dict[str, Any]:
     flags = host.get_flags(SCHEDULER)
     document = host.get_file(SCHEDULER, "config")
     removals = {"apiVersion": None, "kind": None, "clientConnection": {"kubeconfig": None}}
-    config = _settings.merge(document or {}, removals)
+    config = _merge.merge(document or {}, removals)
     for flag, key, convert in SCHEDULER_CLIENT_FLAGS:
         if flag in flags and not document:
             config["clientConnection"][key] = convert(flags[flag][-1])

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from .....module_utils import _settings
+from .....module_utils import _merge
 from ...._settings._programs import _host_settings
 from . import _flags, _values, _workloads
 from ._model import ImportedSetting, KubeadmCluster, SurveyResult
@@ -47,7 +47,7 @@ def survey_kube_proxy(cluster: KubeadmCluster) -> Iterator[SurveyResult]:
     )
 
     removals = {"apiVersion": None, "kind": None, "hostnameOverride": None, "clientConnection": {"kubeconfig": None}}
-    document = _settings.merge(daemon_set["files"]["config.conf"], removals)
+    document = _merge.merge(daemon_set["files"]["config.conf"], removals)
     running_config = _values.without_zeros(document, zero_is_explicit=ZERO_IS_EXPLICIT)
     mode = "nftables" if running_config.get("mode") == "nftables" else "iptables"
     collection_defaults = {

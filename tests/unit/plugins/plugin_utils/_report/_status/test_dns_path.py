@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import (
     DNS,
     EXTERNAL_DNS,
     OTHER_ADDRESS,

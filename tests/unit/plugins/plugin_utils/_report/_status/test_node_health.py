@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _kubelets
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import ProbeResult, Symptom
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _kubelets
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import ProbeResult, Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _findings
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._terms import get_state
 

@@ -8,8 +8,8 @@ import re
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import status
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import (
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import (
     PROBE_NAMES,
     ProbeResult,
     Symptom,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._model import LAST_BACKUP
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import LAST_BACKUP
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _volume_times
 
 CLAIM = {"subject": "shop/data", "cause": LAST_BACKUP, "name": "daily", "since": 100.5}

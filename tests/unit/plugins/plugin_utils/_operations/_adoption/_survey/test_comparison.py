@@ -2,7 +2,7 @@
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _merge
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._adoption._survey import (
     _comparison,
     _dns,
@@ -15,7 +15,7 @@ from tests.kubeadm_answers import API, change, static_pod, survey, worker
 
 def inventory(proposal, changes):
     variables = {
-        host: {**own, **_settings.merge({name: own.get(name) for name in changes}, changes)}
+        host: {**own, **_merge.merge({name: own.get(name) for name in changes}, changes)}
         for host, own in proposal.variables.items()
     }
     return _topology.build_topology(_inventory_check.build_inventory(proposal.cluster, variables)[0]), variables

@@ -9,7 +9,7 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _backups, _snapshot
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _copy_fitting, _source
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _copy_preparation, _source
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _archive,
     _authority,
@@ -60,7 +60,7 @@ def fit(original, tmp_path):
         }
         backups = _backups.BackupLocations("", "", "", str(tmp_path / "pki"), None, "", "")
         source = _source.Source(str(tmp_path), "production", _owner.Footprint((), ""))
-        return _copy_fitting.CopyFitter(backups, arguments, fact(), mock.Mock(), source=source).fit(path, copy=copy)
+        return _copy_preparation.CopyFitter(backups, arguments, fact(), mock.Mock(), source=source).fit(path, copy=copy)
 
     return run
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _settings
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _merge
 
 
 @pytest.mark.parametrize(
@@ -31,10 +31,10 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils import _setting
     ],
 )
 def test_merge(layers: list[dict[str, Any]], merged: dict[str, Any]) -> None:
-    assert _settings.merge(*layers) == merged
+    assert _merge.merge(*layers) == merged
 
 
 def test_merge_does_not_change_its_arguments() -> None:
     first, second = {"a": {"x": 1}}, {"a": {"y": 2}}
-    _settings.merge(first, second)["a"]["z"] = 3
+    _merge.merge(first, second)["a"]["z"] = 3
     assert (first, second) == ({"a": {"x": 1}}, {"a": {"y": 2}})

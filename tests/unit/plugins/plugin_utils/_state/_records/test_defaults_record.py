@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _inventory_checks, _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _scale_record
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _defaults_record
 from tests.unit.plugins.plugin_utils._settings.test_topology import inventory
 
 
@@ -26,7 +26,7 @@ def make_keys(store):
 
 
 def topology(store, **settings):
-    found, problems = _scale_record.with_scale(inventory(**settings), store)
+    found, problems = _defaults_record.with_scale(inventory(**settings), store)
     assert problems == []
     return _topology.build_topology(found)
 
@@ -43,7 +43,7 @@ def topology(store, **settings):
 )
 def test_new_cluster_keeps_the_network_that_it_is_built_with(store, settings, network):
     first = topology(store, **settings)
-    _scale_record.record(store, first, apply=True)
+    _defaults_record.record(store, first, apply=True)
     make_keys(store)
     assert first["networks"]["pods"] == topology(store, **settings)["networks"]["pods"] == network
 
@@ -52,19 +52,21 @@ def test_cluster_of_an_earlier_version_keeps_its_network_and_its_folder(store, t
     make_keys(store)
     found = topology(store)
     assert found["networks"]["pods"] == "10.244.0.0/16"
-    assert _scale_record.record(store, found, apply=True) == []
+    assert _defaults_record.record(store, found, apply=True) == []
     assert not (tmp_path / "pki/scale.json").exists()
 
 
 def test_only_a_new_cluster_gets_a_label_and_keeps_it_in_another_checkout(store, tmp_path):
     def build(directory, **settings):
-        found, _problems = _scale_record.with_scale(inventory(**settings), store, directory=str(tmp_path / directory))
+        found, _problems = _defaults_record.with_scale(
+            inventory(**settings), store, directory=str(tmp_path / directory)
+        )
         return _topology.build_topology(found)
 
     first = build("a/staging/inventory")
     assert first["label"].startswith("staging-")
     assert first["label"] != build("b/staging/inventory")["label"]
-    _scale_record.record(store, first, apply=True)
+    _defaults_record.record(store, first, apply=True)
     make_keys(store)
     assert (build("clone")["label"], build("clone", cluster_name="shop")["label"]) == (first["label"], "shop")
     (tmp_path / "pki/scale.json").unlink()
@@ -74,7 +76,7 @@ def test_only_a_new_cluster_gets_a_label_and_keeps_it_in_another_checkout(store,
 def test_read_only_folder_keeps_working(store):
     make_keys(store)
     with mock.patch.object(_local, "write_private", side_effect=_local.LocalError("Read-only file system")):
-        assert _scale_record.record(store, topology(store, cluster_size=2000), apply=True) == []
+        assert _defaults_record.record(store, topology(store, cluster_size=2000), apply=True) == []
 
 
 OWN_OVERRIDES = {"masters_api_server_flags": {"etcd-servers-overrides": "/events#https://192.0.2.99:2379"}}
@@ -94,7 +96,7 @@ OWN_OVERRIDES = {"masters_api_server_flags": {"etcd-servers-overrides": "/events
 )
 def test_cluster_gets_an_etcd_for_events_as_it_grows(store, is_new, settings, separate):
     if is_new:
-        _scale_record.record(store, topology(store), apply=True)
+        _defaults_record.record(store, topology(store), apply=True)
     make_keys(store)
     found = topology(store, **settings)
     members = [name for name, host in found["hosts"].items() if "etcd_events" in host["kinds"]]
@@ -111,7 +113,7 @@ def test_record_of_an_earlier_format_opens_and_holds_no_safe_default_back(store,
     found = topology(store)
     assert (found["scale"]["size"], found["sandbox"]["is_strict"]) == (2000, True)
     assert {"etcd_balancer", "etcd_events"} <= set(found["hosts"]["m1"]["kinds"])
-    assert _scale_record.record(store, found, apply=True) == []
+    assert _defaults_record.record(store, found, apply=True) == []
 
 
 @pytest.mark.parametrize(
@@ -133,8 +135,8 @@ def test_etcd_for_events_that_cannot_work_is_refused(settings, named):
 def test_running_cluster_gets_only_policies_from_its_kernels(store, is_new, abilities):
     if not is_new:
         make_keys(store)
-    found, _problems = _scale_record.with_scale(inventory(), store, abilities=abilities)
-    _scale_record.record(store, _topology.build_topology(found), apply=True)
+    found, _problems = _defaults_record.with_scale(inventory(), store, abilities=abilities)
+    _defaults_record.record(store, _topology.build_topology(found), apply=True)
     make_keys(store)
     later = topology(store)["scale"]
     assert [name for name in ("nftables", "policies") if later[name]] == (abilities if is_new else ["policies"])
@@ -154,7 +156,7 @@ def test_running_cluster_gets_only_policies_from_its_kernels(store, is_new, abil
 def test_flannel_of_a_new_cluster_follows_kube_proxy_to_nftables(store, is_new, abilities, mode):
     if not is_new:
         make_keys(store)
-    found, _problems = _scale_record.with_scale(inventory(), store, abilities=abilities)
-    _scale_record.record(store, _topology.build_topology(found), apply=True)
+    found, _problems = _defaults_record.with_scale(inventory(), store, abilities=abilities)
+    _defaults_record.record(store, _topology.build_topology(found), apply=True)
     make_keys(store)
     assert topology(store)["network"]["plugin_mode"] == mode

@@ -6,8 +6,8 @@ import contextlib
 import types
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._client import KubernetesError
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms._reader import ProbeContext
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _observe
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._reader import ProbeContext
 from tests.clock import Clock
 
 STATUS = {"conditions": [{"type": "Ready", "status": "True"}], "daemonEndpoints": {"kubeletEndpoint": {"Port": 10250}}}

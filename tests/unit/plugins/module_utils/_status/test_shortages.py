@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _shortages
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _shortages
 
 ROOMY = {"f_flag": 0, "f_files": 1000, "f_ffree": 900, "f_blocks": 10**6, "f_bfree": 10**5, "f_frsize": 4096}
 

@@ -10,7 +10,7 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._symptoms import _cluster_dns, _pod_dns, _reader
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _cluster_dns, _pod_dns, _reader
 from ansible_collections.quorate.kubernetes.plugins.module_utils._timestamp import parse_api_time
 
 SERVICES = [
