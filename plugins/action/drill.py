@@ -53,7 +53,7 @@ class ActionModule(_host_action.HostAction):
         backups = _backups.BackupLocations.from_task(arguments, task_vars)
         if arguments["own_encryption"]:
             arguments["api_server_flags"] = {**arguments["api_server_flags"], _value_checks.ENCRYPTION_FLAG: "own"}
-        fitter = _preparation.SnapshotFitter(
+        preparer = _preparation.SnapshotPreparer(
             backups, arguments, _cluster_topology.get_topology(task_vars), self._display
         )
         try:
@@ -61,7 +61,9 @@ class ActionModule(_host_action.HostAction):
             with tempfile.TemporaryDirectory(dir=_run_folder.path("drill").parent) as scratch:
                 path, source = find_snapshot(backups, arguments["snapshot"], scratch=Path(scratch))
                 result.update(snapshot=path.name, source=source)
-                outcome = self._drill(path, source=source, fitter=fitter, scratch=Path(scratch), task_vars=task_vars)
+                outcome = self._drill(
+                    path, source=source, preparer=preparer, scratch=Path(scratch), task_vars=task_vars
+                )
                 result.update(outcome)
         except (DrillError, _snapshot.SnapshotError, _authority.AuthorityError, _client.StorageError, OSError) as error:
             subject = f" of {result['snapshot']} from {result['source']}" if "snapshot" in result else ""
@@ -73,48 +75,48 @@ class ActionModule(_host_action.HostAction):
         path: Path,
         *,
         source: str,
-        fitter: _preparation.SnapshotFitter,
+        preparer: _preparation.SnapshotPreparer,
         scratch: Path,
         task_vars: dict[str, Any],
     ) -> dict[str, Any]:
         facts, content = self._read_snapshot(path)
         try:
-            fitted = fitter.fit(path, copy=None if self._task.check_mode else scratch / "fitted.db")
+            prepared = preparer.prepare(path, copy=None if self._task.check_mode else scratch / "prepared.db")
         except _preparation.ERRORS as error:
             raise DrillError(f"A restore would refuse it. {error}") from None
         keys = _proof.verify_keys(
             content,
-            _iter_archives(fitter.backups),
-            current=_authority.AuthorityStore(fitter.backups.pki_directory),
-            passphrase=fitter.backups.pki_passphrase,
-            own_encryption=fitter.has_own_encryption,
+            _iter_archives(preparer.backups),
+            current=_authority.AuthorityStore(preparer.backups.pki_directory),
+            passphrase=preparer.backups.pki_passphrase,
+            own_encryption=preparer.has_own_encryption,
         )
 
         # The host gets the file that a restore would send.
         sent = content
-        if fitted.path != path:
-            facts, sent = self._read_snapshot(fitted.path)
+        if prepared.path != path:
+            facts, sent = self._read_snapshot(prepared.path)
         host = str(self._task.delegate_to or task_vars["inventory_hostname"])
-        options = fitter.arguments["etcd"]
+        options = preparer.arguments["etcd"]
         preparation = self._call_module(options, task_vars, state="prepared", size=facts["size"])
         age = _describe_age(path, source)
         if self._task.check_mode:
             lines = ["Check mode has restored nothing, so no drill has passed.", age, f"{host} has room to restore it."]
         else:
             self._restore_on_host(
-                fitted.path, facts=facts, content=sent, host=host, options=options, task_vars=task_vars
+                prepared.path, facts=facts, content=sent, host=host, options=options, task_vars=task_vars
             )
             objects = format_count(sent.objects, "object")
             lines = ["The drill has passed.", age, f"A throwaway etcd on {host} has served its {objects}."]
-        if fitted.path != path:
+        if prepared.path != path:
             lines.append("It got a copy that fits the current CAs and keys, as in a restore.")
-        if fitted.decrypted:
-            lines.append(f"Each encrypted object is intact: {fitted.decrypted} in all.")
+        if prepared.decrypted:
+            lines.append(f"Each encrypted object is intact: {prepared.decrypted} in all.")
 
         result: dict[str, Any] = {name: preparation[name] for name in ("changed", "diff") if name in preparation}
         warnings = _proof.describe_untested_keys(keys)
-        storage = fitter.backups.storage
-        if storage and _uploads.can_read_archives(fitter.arguments["member_settings"], storage):
+        storage = preparer.backups.storage
+        if storage and _uploads.can_read_archives(preparer.arguments["member_settings"], storage):
             warnings.append(KEY_READS_ARCHIVES)
         if warnings:
             result["warnings"] = warnings

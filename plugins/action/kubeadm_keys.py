@@ -43,7 +43,7 @@ class ActionModule(_reading.KubeadmInfoAction):
             return {"changed": False, "plan": []}
         _workspace.refuse(store.directory, task_vars, allowed=arguments["allow_workspace"])
         if not self._task.check_mode:
-            record = _key_import.build_scale_record(_cluster_topology.get_topology(task_vars))
+            record = _key_import.build_initial_defaults(_cluster_topology.get_topology(task_vars))
             _key_import.write(store.directory, keys, passphrase=arguments["passphrase"], record=record)
             _memory.refresh_pki(store)
         plan = [f"import the CAs and keys of kubeadm into {store.directory}"]

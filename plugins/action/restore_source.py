@@ -65,12 +65,14 @@ class ActionModule(_base.LocalAction):
         topology = _cluster_topology.get_topology(task_vars)
         name = arguments["snapshot"]
         will_restore = arguments["state"] == "prepared"
-        fitter: _preparation.SnapshotFitter
+        preparer: _preparation.SnapshotPreparer
         if arguments["copy_of"]:
             source, name = _find_original(arguments["copy_of"], name, directory=topology["directory"])
-            fitter = _copy_preparation.CopyFitter(backups, arguments, topology, self._display, overrides, source=source)
+            preparer = _copy_preparation.CopyPreparer(
+                backups, arguments, topology, self._display, overrides, source=source
+            )
         else:
-            fitter = _preparation.SnapshotFitter(backups, arguments, topology, self._display, overrides)
+            preparer = _preparation.SnapshotPreparer(backups, arguments, topology, self._display, overrides)
             # A copy may get its keys only later in the run.
             will_restore = will_restore or arguments["confirmed"]
         upload = backups.find_upload(name)
@@ -85,8 +87,8 @@ class ActionModule(_base.LocalAction):
         names = {arguments["snapshot"], upload or str(path.resolve())}
         _check_content(arguments, directory=topology["directory"], names=names, sha256=facts["sha256"])
         try:
-            path_to_restore, notes = _fit_once(
-                fitter, path, sha256=facts["sha256"], writes_copy=will_restore and not self._task.check_mode
+            path_to_restore, notes = _prepare_once(
+                preparer, path, sha256=facts["sha256"], writes_copy=will_restore and not self._task.check_mode
             )
             written = _snapshot_origin.read_last_write(path)
         except _preparation.ERRORS as error:
@@ -151,20 +153,20 @@ def _describe_upload(upload: str, remote: _cluster_topology.Remote) -> str:
     return f"{origin} The newest snapshot from a control node is snapshots/{remote['snapshot']}."
 
 
-def _fit_once(
-    fitter: _preparation.SnapshotFitter, path: Path, *, sha256: str, writes_copy: bool
+def _prepare_once(
+    preparer: _preparation.SnapshotPreparer, path: Path, *, sha256: str, writes_copy: bool
 ) -> tuple[str, list[str]]:
     """Return the file to restore and the notes. Take those of an earlier task, unless an input has changed since."""
-    inputs = [str(path), sha256, writes_copy, fitter.hash_inputs()]
+    inputs = [str(path), sha256, writes_copy, preparer.hash_inputs()]
     earlier = _run_folder.read(RESULT_FILE)
     if earlier and earlier["inputs"] == inputs:
         return earlier["path"], earlier["notes"]
 
     # The copy is overwritten even if this snapshot is then refused.
     _run_folder.path(RESULT_FILE).unlink(missing_ok=True)
-    fitted = fitter.fit(path, copy=_run_folder.path(COPY_FILE) if writes_copy else None)
-    _run_folder.write(RESULT_FILE, {"inputs": inputs, "path": str(fitted.path), "notes": fitted.notes})
-    return str(fitted.path), fitted.notes
+    prepared = preparer.prepare(path, copy=_run_folder.path(COPY_FILE) if writes_copy else None)
+    _run_folder.write(RESULT_FILE, {"inputs": inputs, "path": str(prepared.path), "notes": prepared.notes})
+    return str(prepared.path), prepared.notes
 
 
 def _find_original(backups: str, snapshot: str, *, directory: str) -> tuple[_source.Source, str]:

@@ -66,7 +66,7 @@ class Inventory:
     maintenance: Mapping[str, str] = dataclasses.field(default_factory=dict)
     found_addresses: Mapping[str, str] = dataclasses.field(default_factory=dict)
     image_digests: Mapping[tuple[str, str], str] = dataclasses.field(default_factory=dict)
-    scale: _initial_defaults.ScaleRecord = dataclasses.field(default_factory=_initial_defaults.ScaleRecord)
+    scale: _initial_defaults.InitialDefaults = dataclasses.field(default_factory=_initial_defaults.InitialDefaults)
     dns_port: int = _initial_defaults.FORMER_DNS_PORT
     is_new: bool = False
     asks_for_iptables: bool = False

@@ -184,7 +184,7 @@ class ClusterDirectory:
             image_digests=_pins.select_image_digests(self._checksums),
             asks_for_iptables=_other_tools.asks_for_iptables(run.parsed.other_installer_settings),
         )
-        inventory, scale_problems = _defaults_record.with_scale(
+        inventory, scale_problems = _defaults_record.with_initial_defaults(
             inventory,
             self._store,
             abilities=run.arguments["abilities"],

@@ -91,7 +91,7 @@ def test_inventory_of_the_survey_is_accepted_and_no_key_is_logged(run, tmp_path)
     assert "masters_encryption" not in (tmp_path / "surveyed/group_vars/all/cluster.yml").read_text()
     assert (tmp_path / "surveyed/pki/kubernetes/ca.crt").read_text() == certificate("ca")
     scale = _initial_defaults.parse((tmp_path / "surveyed/pki/scale.json").read_bytes())
-    assert scale == _initial_defaults.ScaleRecord(pool_checks=True, dns_port=53)
+    assert scale == _initial_defaults.InitialDefaults(pool_checks=True, dns_port=53)
 
 
 def test_unreachable_host_fails_the_survey_which_still_reports(run, tmp_path):

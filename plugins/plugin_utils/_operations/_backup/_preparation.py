@@ -54,7 +54,7 @@ class Overrides:
 
 
 @dataclasses.dataclass(frozen=True)
-class FittedSnapshot:
+class PreparedSnapshot:
     """A snapshot that can be restored.
 
     Attributes:
@@ -69,8 +69,8 @@ class FittedSnapshot:
 
 
 @dataclasses.dataclass(frozen=True)
-class SnapshotFitter:
-    """Fits snapshots to a cluster. C(arguments) has the options of ARGUMENT_SPEC. Its methods raise ERRORS."""
+class SnapshotPreparer:
+    """Prepares snapshots for the keys of a cluster. C(arguments) has the options of ARGUMENT_SPEC. Its methods raise ERRORS."""
 
     backups: _backups.BackupLocations
     arguments: Mapping[str, Any] = dataclasses.field(repr=False)
@@ -95,7 +95,7 @@ class SnapshotFitter:
         return _read_credentials(self._store, self.arguments, pki_keys=self._pki_keys, pools=self.topology["pools"])
 
     def hash_inputs(self) -> str:
-        """Return a digest of the credentials and settings. While it stays the same, a fitted snapshot still fits."""
+        """Return a digest of the credentials and settings. While it stays the same, a prepared snapshot still fits."""
         credentials = dataclasses.asdict(self._current)
         credentials["certificates"] = sorted(self._current.certificates)
         settings = [self.arguments[name] for name in ARGUMENT_SPEC if name not in _backups.ARGUMENT_SPEC]
@@ -103,7 +103,7 @@ class SnapshotFitter:
         inputs = [credentials, settings, network["pods"], network["services"], self.overrides]
         return hashlib.sha256(repr(inputs).encode()).hexdigest()
 
-    def fit(self, path: Path, *, copy: Path | None) -> FittedSnapshot:
+    def prepare(self, path: Path, *, copy: Path | None) -> PreparedSnapshot:
         """Check a snapshot. Each value is decrypted once, and encrypted at most once.
 
         Args:
@@ -130,7 +130,7 @@ class SnapshotFitter:
         if self.has_own_encryption and required_keys:
             names = ", ".join(f"{key.name} ({key.provider})" for key in required_keys)
             notes.append(OWN_ENCRYPTION.format(names=names))
-        return FittedSnapshot(path_to_restore, notes, decrypted=plan.decrypted.total())
+        return PreparedSnapshot(path_to_restore, notes, decrypted=plan.decrypted.total())
 
     def _transform_values(self, path: Path, plan: _restore_plan.RestorePlan, *, copy: Path | None) -> Path:
         """Give each value to the plan. Return the copy if it was written, or else the snapshot."""

@@ -19,12 +19,12 @@ from . import _checks, _model, _plan, _policies, _preview, _source, _survey
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
-class CopyFitter(_preparation.SnapshotFitter):
-    """Fits a snapshot of another cluster. C(arguments) also has the options copy_* of the module restore_source."""
+class CopyPreparer(_preparation.SnapshotPreparer):
+    """Prepares a snapshot of another cluster. C(arguments) also has the options copy_* of the module restore_source."""
 
     source: _source.Source
 
-    def fit(self, path: Path, *, copy: Path | None) -> _preparation.FittedSnapshot:
+    def prepare(self, path: Path, *, copy: Path | None) -> _preparation.PreparedSnapshot:
         original = _source.read_keys(
             self.source,
             archive_passphrase=self.arguments["copy_passphrase"],
@@ -62,7 +62,7 @@ class CopyFitter(_preparation.SnapshotFitter):
         self._check_same_version(plan)
         self._check_addresses(plan)
         notes = _preview.describe(plan, original=self.source.name, isolation=self.topology["isolation"])
-        return _preparation.FittedSnapshot(copy or path, list(notes), decrypted=plan.decrypted.total())
+        return _preparation.PreparedSnapshot(copy or path, list(notes), decrypted=plan.decrypted.total())
 
     def _check_own_keys(self, original: _source.SourceKeys, *, are_needed: bool) -> None:
         directory = self.backups.pki_directory

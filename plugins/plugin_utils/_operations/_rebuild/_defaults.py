@@ -18,7 +18,7 @@ from . import _master_files
 from ._master_files import MasterFiles
 
 
-def derive_scale(masters: Sequence[MasterFiles]) -> _initial_defaults.ScaleRecord:
+def derive_defaults(masters: Sequence[MasterFiles]) -> _initial_defaults.InitialDefaults:
     """Return the defaults that most masters run with."""
 
     def have(path: str, pattern: str = ".") -> bool:
@@ -27,7 +27,7 @@ def derive_scale(masters: Sequence[MasterFiles]) -> _initial_defaults.ScaleRecor
 
     is_wide = have(SETTINGS_FILE, f'"cluster_pod_network": "{re.escape(_initial_defaults.WIDE_POD_NETWORK)}"')
     reserves = have(_master_files.KUBELET_CONFIG, "^(kube|system)Reserved:")
-    scale = _initial_defaults.ScaleRecord(
+    scale = _initial_defaults.InitialDefaults(
         size=_derive_size(masters[0]),
         pod_network=_initial_defaults.WIDE_POD_NETWORK if is_wide else "",
         merged_eviction=have(_master_files.KUBELET_CONFIG, "^mergeDefaultEvictionSettings: true$"),

@@ -36,7 +36,7 @@ class RebuiltPki:
 
     keys: _agreement.ClusterKeys
     document: _document.Document
-    scale: _initial_defaults.ScaleRecord
+    scale: _initial_defaults.InitialDefaults
     token_keys: Sequence[str]
 
     @classmethod
@@ -46,7 +46,7 @@ class RebuiltPki:
         documents = [_document.verify(master.read(_claim.RECORDS), secrets=secrets) for master in masters]
         document = _document.merge(*filter(None, documents)) if any(documents) else _read_unverified(masters)
         recorded = document.scale["record"]
-        scale = _initial_defaults.parse(recorded.encode()) if recorded else _defaults.derive_scale(masters)
+        scale = _initial_defaults.parse(recorded.encode()) if recorded else _defaults.derive_defaults(masters)
         token_keys = [_agreement.read_pool_record(master).get("token_key", "") for master in masters]
         return cls(keys, document, scale, token_keys)
 

@@ -4,11 +4,11 @@
 """Private to quorate.kubernetes: the record of a cluster's size, and of the defaults that it was built with.
 
 Both decide the defaults of variables, and both have to outlast an update of the collection. Existing clusters have the
-file scale.json, and templates of users read C(cluster_topology.scale), so these names stay, although only two fields
+file scale.json, and templates of users read C(cluster_topology.scale), so the field keeps this name, although only two fields
 are about the size. The record is in the directory of the CAs, because no run can change a cluster without that.
 
 Every cluster gets a new default with its next run, even if that restarts a component. Only a default that could break
-running workloads gets a field in L(ScaleRecord) and a line in NEW_CLUSTER_DEFAULTS. C(_state/_records/_defaults_record.py) turns
+running workloads gets a field in L(InitialDefaults) and a line in NEW_CLUSTER_DEFAULTS. C(_state/_records/_defaults_record.py) turns
 it on for new clusters.
 """
 
@@ -45,7 +45,7 @@ NEW_CLUSTER_DEFAULTS = {
 
 
 @dataclasses.dataclass(frozen=True)
-class ScaleRecord:
+class InitialDefaults:
     """The content of scale.json. The defaults are those of a cluster without a record.
 
     Attributes:
@@ -82,24 +82,24 @@ class ScaleRecord:
     is_copy: bool = False
 
 
-def grow(former: ScaleRecord, *, nodes: int, in_pools: int, chosen: int) -> ScaleRecord:
+def grow(former: InitialDefaults, *, nodes: int, in_pools: int, chosen: int) -> InitialDefaults:
     """Return the scale for these numbers of nodes. C(chosen) is cluster_size."""
     size = _size_table.round_up_size(chosen or max(former.size, nodes + in_pools))
     without_pools = _size_table.round_up_size(max(former.without_pools, nodes))
     return dataclasses.replace(former, size=size, without_pools=min(size, without_pools))
 
 
-def parse(content: bytes | None) -> ScaleRecord:
+def parse(content: bytes | None) -> InitialDefaults:
     """Parse the record, and ignore the keys of former defaults. C(content) is None for a cluster without one."""
     if content is None:
-        return ScaleRecord()
+        return InitialDefaults()
     try:
         values = json.loads(content)
         choices = {name: values.get(name) is True for name in NEW_CLUSTER_DEFAULTS}
         choices["is_copy"] = values.get("is_copy") is True
         port = values.get("dns_port", FORMER_DNS_PORT)
         label = values.get("label", "")
-        scale = ScaleRecord(
+        scale = InitialDefaults(
             values["size"], values["without_pools"], values["pod_network"], dns_port=port, label=label, **choices
         )
         has_valid_sizes = scale.size in _size_table.SIZES and scale.without_pools in _size_table.SIZES
@@ -112,11 +112,11 @@ def parse(content: bytes | None) -> ScaleRecord:
     raise RecordError(f"{FILE} is damaged")
 
 
-def render(scale: ScaleRecord) -> bytes:
+def render(scale: InitialDefaults) -> bytes:
     return f"{json.dumps(dataclasses.asdict(scale), indent=2)}\n".encode()
 
 
-def describe_changes(former: ScaleRecord, now: ScaleRecord) -> list[str]:
+def describe_changes(former: InitialDefaults, now: InitialDefaults) -> list[str]:
     """Describe what a run adds to the record, as lines of its plan."""
     lines = []
     if now.pod_network != former.pod_network:

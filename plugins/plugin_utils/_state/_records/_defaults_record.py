@@ -23,7 +23,7 @@ from .._pki import _authority
 POD_NETWORK = "cluster_pod_network"
 
 
-def with_scale(
+def with_initial_defaults(
     inventory: Inventory,
     store: _authority.AuthorityStore | None,
     *,
@@ -61,7 +61,7 @@ def with_scale(
 def record(store: _authority.AuthorityStore, topology: Topology, *, apply: bool) -> list[str]:
     """Write the scale of a topology. Return the changes."""
     old = _read(store)
-    new = _initial_defaults.ScaleRecord(**topology["scale"]) if "scale" in topology else old
+    new = _initial_defaults.InitialDefaults(**topology["scale"]) if "scale" in topology else old
     if apply and new != old:
         try:
             _local.make_private_directory(store.directory)
@@ -74,13 +74,13 @@ def record(store: _authority.AuthorityStore, topology: Topology, *, apply: bool)
     return _initial_defaults.describe_changes(old, new)
 
 
-def _read(store: _authority.AuthorityStore) -> _initial_defaults.ScaleRecord:
+def _read(store: _authority.AuthorityStore) -> _initial_defaults.InitialDefaults:
     return _initial_defaults.parse(_local.read(store.path(_initial_defaults.FILE)))
 
 
 def _with_new_defaults(
-    scale: _initial_defaults.ScaleRecord, abilities: Collection[str]
-) -> _initial_defaults.ScaleRecord:
+    scale: _initial_defaults.InitialDefaults, abilities: Collection[str]
+) -> _initial_defaults.InitialDefaults:
     """Turn on each default for new clusters, unless it needs a feature that a kernel lacks."""
     choices: dict[str, Any] = {
         name: name in abilities or name not in _abilities.REQUIREMENTS

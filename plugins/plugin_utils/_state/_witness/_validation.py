@@ -32,15 +32,15 @@ KEY_CATEGORIES = frozenset(
 OLDER_KEY_CATEGORIES = frozenset({Category.OLDER_KEYS, Category.OTHER_POOL_KEYS})
 """The findings that restore_older_keys overrides."""
 
-HARMLESS = frozenset({Category.ABSENT_WORKER, Category.UNFINISHED_ADOPTION})
+ALWAYS_ACCEPTED = frozenset({Category.ABSENT_WORKER, Category.UNFINISHED_ADOPTION})
 
 ACCEPTED_BY_PURPOSE: Mapping[str, frozenset[str]] = {
-    "change": HARMLESS,
-    "upkeep": HARMLESS | {Category.ON_TRIAL},
-    "adopt": HARMLESS | _adoption_findings.CATEGORIES | {Category.LOST_CLUSTER},
-    "use": HARMLESS | {Category.ON_TRIAL, Category.NO_WITNESS, Category.SLICE, Category.LOST_CLUSTER},
+    "change": ALWAYS_ACCEPTED,
+    "upkeep": ALWAYS_ACCEPTED | {Category.ON_TRIAL},
+    "adopt": ALWAYS_ACCEPTED | _adoption_findings.CATEGORIES | {Category.LOST_CLUSTER},
+    "use": ALWAYS_ACCEPTED | {Category.ON_TRIAL, Category.NO_WITNESS, Category.SLICE, Category.LOST_CLUSTER},
     "report": frozenset(Category),
-    "restore": HARMLESS
+    "restore": ALWAYS_ACCEPTED
     | {
         Category.ON_TRIAL,
         Category.DEAD_HOST,

@@ -88,10 +88,10 @@ def is_imported(store: _authority.AuthorityStore, keys: ClusterKeys) -> bool:
     return True
 
 
-def build_scale_record(topology: Topology) -> _initial_defaults.ScaleRecord:
+def build_initial_defaults(topology: Topology) -> _initial_defaults.InitialDefaults:
     """Give an adopted cluster those defaults of new clusters that its workloads cannot notice."""
     scale = topology["scale"]
-    return _initial_defaults.ScaleRecord(
+    return _initial_defaults.InitialDefaults(
         scale["size"],
         scale["without_pools"],
         pool_checks=True,
@@ -99,14 +99,14 @@ def build_scale_record(topology: Topology) -> _initial_defaults.ScaleRecord:
     )
 
 
-def write(directory: str, keys: ClusterKeys, *, passphrase: str, record: _initial_defaults.ScaleRecord) -> None:
+def write(directory: str, keys: ClusterKeys, *, passphrase: str, record: _initial_defaults.InitialDefaults) -> None:
     """Create a complete pki_directory with these keys, or leave it as it is."""
     with _staging.create_store(directory, passphrase) as store:
         _fill_store(store, keys, passphrase=passphrase, record=record)
 
 
 def _fill_store(
-    store: _authority.AuthorityStore, keys: ClusterKeys, *, passphrase: str, record: _initial_defaults.ScaleRecord
+    store: _authority.AuthorityStore, keys: ClusterKeys, *, passphrase: str, record: _initial_defaults.InitialDefaults
 ) -> None:
     """Write the keys into a new store, create what kubeadm does not have, and check the result."""
     known = _expressions.load_declared_variables()

@@ -37,7 +37,7 @@ def original(tmp_path_factory):
 
 
 @pytest.fixture
-def fit(original, tmp_path):
+def prepare(original, tmp_path):
     def run(values=None, *, copy=None, **options):
         values = {
             ROOT_CA: snapshots.stored_object({"ca.crt": original.read_trusted("kubernetes")}),
@@ -60,7 +60,9 @@ def fit(original, tmp_path):
         }
         backups = _backups.BackupLocations("", "", "", str(tmp_path / "pki"), None, "", "")
         source = _source.Source(str(tmp_path), "production", _owner.Footprint((), ""))
-        return _copy_preparation.CopyFitter(backups, arguments, fact(), mock.Mock(), source=source).fit(path, copy=copy)
+        return _copy_preparation.CopyPreparer(backups, arguments, fact(), mock.Mock(), source=source).prepare(
+            path, copy=copy
+        )
 
     return run
 
@@ -78,21 +80,21 @@ def fit(original, tmp_path):
     ],
     ids=["archive", "keys", "third cluster", "pod in JSON", "unknown bucket", "version", "address"],
 )
-def test_refusal(fit, values, options, words):
+def test_refusal(prepare, values, options, words):
     with pytest.raises(_snapshot.SnapshotError, match=words):
-        fit(values, **options)
+        prepare(values, **options)
 
 
 @pytest.mark.parametrize("part", ["etcd", "service_account"])
-def test_copy_with_one_key_of_the_original_is_refused(fit, original, tmp_path, part):
+def test_copy_with_one_key_of_the_original_is_refused(prepare, original, tmp_path, part):
     make_pki(tmp_path / "pki")
     shutil.copytree(original.path(part), tmp_path / "pki" / part, dirs_exist_ok=True)
     with pytest.raises(_snapshot.SnapshotError, match=rf"\({part}\)"):
-        fit()
+        prepare()
 
 
-def test_preview_needs_no_keys_but_nothing_is_written_without_them(fit, tmp_path):
-    assert "COPY of the cluster production" in fit(POOL, copy_addresses=["198.51.100.200/30"]).notes[0]
+def test_preview_needs_no_keys_but_nothing_is_written_without_them(prepare, tmp_path):
+    assert "COPY of the cluster production" in prepare(POOL, copy_addresses=["198.51.100.200/30"]).notes[0]
     with pytest.raises(_snapshot.SnapshotError, match="no encryption key"):
-        fit(copy=tmp_path / "copy.db")
+        prepare(copy=tmp_path / "copy.db")
     assert not (tmp_path / "copy.db").exists()

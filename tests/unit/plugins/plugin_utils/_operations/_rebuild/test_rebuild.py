@@ -127,7 +127,7 @@ def test_damaged_file_is_refused_without_its_content(path, text, open_store):
 def test_records_give_the_defaults_and_do_not_refuse_the_directory(open_store):
     store, scale = (
         open_store(keys.made()),
-        _initial_defaults.ScaleRecord(size=600, label="shop-abcdef", pool_checks=True),
+        _initial_defaults.InitialDefaults(size=600, label="shop-abcdef", pool_checks=True),
     )
     document = _document.Document(
         rotation={"number": 1, "stages": {"service_account": {"stage": "add", "new": "lost"}}},
@@ -135,7 +135,7 @@ def test_records_give_the_defaults_and_do_not_refuse_the_directory(open_store):
         scale={"number": 1, "record": _initial_defaults.render(scale).decode()},
     )
     forged = dataclasses.replace(
-        document, scale={"number": 2, "record": _initial_defaults.render(_initial_defaults.ScaleRecord()).decode()}
+        document, scale={"number": 2, "record": _initial_defaults.render(_initial_defaults.InitialDefaults()).decode()}
     )
     texts = [_document.sign(forged, secret="other"), _document.sign(document, secret=_memory.derive_secrets(store)[0])]
     pki = rebuild([install(store, f"m{len(text)}", **{_claim.RECORDS: text}) for text in texts], open_store)
@@ -162,7 +162,9 @@ def test_records_give_the_defaults_and_do_not_refuse_the_directory(open_store):
     ],
 )
 def test_defaults_follow_from_the_files(contents, corefiles, expected):
-    assert _defaults.derive_scale([MasterFiles("m1", contents, corefiles)]) == _initial_defaults.ScaleRecord(**expected)
+    assert _defaults.derive_defaults([MasterFiles("m1", contents, corefiles)]) == _initial_defaults.InitialDefaults(
+        **expected
+    )
 
 
 @pytest.mark.parametrize(

@@ -41,7 +41,10 @@ def decide(built, settings, **more):
     found = inventory(**settings, **more)
     defaults = {COREFILE: "Corefile.j2", OBJECTS: "coredns.yml.j2"}
     found = dataclasses.replace(
-        found, host_defaults=defaults, is_new=built is NEW, scale=_initial_defaults.ScaleRecord(dns_port=built or 1053)
+        found,
+        host_defaults=defaults,
+        is_new=built is NEW,
+        scale=_initial_defaults.InitialDefaults(dns_port=built or 1053),
     )
     return _dns_port.add_dns_port(found, source=TEMPLATES.__getitem__)
 
@@ -99,7 +102,9 @@ def test_pods_that_would_not_answer_are_refused(built, settings, named):
 
 
 def test_record_keeps_the_port():
-    assert _initial_defaults.parse(_initial_defaults.render(_initial_defaults.ScaleRecord(dns_port=53))).dns_port == 53
+    assert (
+        _initial_defaults.parse(_initial_defaults.render(_initial_defaults.InitialDefaults(dns_port=53))).dns_port == 53
+    )
     assert (
         _initial_defaults.parse(b'{"size": 100, "without_pools": 100, "pod_network": "", "policies": true}').dns_port
         == 1053

@@ -13,7 +13,7 @@ from tests.unit.plugins.plugin_utils._settings.test_topology import fact, invent
 
 
 def copy(**settings):
-    return dataclasses.replace(inventory(**settings), scale=_initial_defaults.ScaleRecord(is_copy=True))
+    return dataclasses.replace(inventory(**settings), scale=_initial_defaults.InitialDefaults(is_copy=True))
 
 
 @pytest.mark.parametrize(("mode", "is_isolated"), [("auto", True), ("enforce", True), ("none", False)])

@@ -12,7 +12,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
 from tests.unit.plugins.plugin_utils._settings.test_topology import fact, inventory
 
-NEW, OLD = _initial_defaults.ScaleRecord(nftables=True, policies=True), _initial_defaults.ScaleRecord()
+NEW, OLD = _initial_defaults.InitialDefaults(nftables=True, policies=True), _initial_defaults.InitialDefaults()
 OPTIONAL = {"flanneld", "kube-proxy", "kube-network-policies", "etcd-load-balancer", "api-virtual-address"}
 FORMER = {"flanneld", "kube-proxy"}
 OWN = {"cluster_network": "none", "cluster_kube_proxy": False}

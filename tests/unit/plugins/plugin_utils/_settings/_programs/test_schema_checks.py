@@ -40,7 +40,7 @@ def check(variables: dict[str, Any], *, pools: Any = None, is_new: bool = True) 
         variables={"m1": variables, "w1": variables},
         connections={},
         defaults=DEFAULTS,
-        scale=_initial_defaults.ScaleRecord(merged_eviction=is_new),
+        scale=_initial_defaults.InitialDefaults(merged_eviction=is_new),
     )
     return _schema_checks.check(inventory, pools=pools or {})
 

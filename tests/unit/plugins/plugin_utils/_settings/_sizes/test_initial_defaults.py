@@ -6,17 +6,22 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes import _initial_defaults
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes._initial_defaults import ScaleRecord
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._sizes._initial_defaults import (
+    InitialDefaults,
+)
 
 
 @pytest.mark.parametrize(
     ("former", "numbers", "expected"),
     [
-        pytest.param(ScaleRecord(), (100, 0, 0), ScaleRecord(), id="no record is needed"),
-        pytest.param(ScaleRecord(), (5, 400, 0), ScaleRecord(600, 100), id="pools count"),
-        pytest.param(ScaleRecord(200, 200), (3, 0, 0), ScaleRecord(200, 200), id="it does not shrink"),
+        pytest.param(InitialDefaults(), (100, 0, 0), InitialDefaults(), id="no record is needed"),
+        pytest.param(InitialDefaults(), (5, 400, 0), InitialDefaults(600, 100), id="pools count"),
+        pytest.param(InitialDefaults(200, 200), (3, 0, 0), InitialDefaults(200, 200), id="it does not shrink"),
         pytest.param(
-            ScaleRecord(600, 200, "10.244.0.0/14"), (3, 0, 50), ScaleRecord(100, 100, "10.244.0.0/14"), id="chosen"
+            InitialDefaults(600, 200, "10.244.0.0/14"),
+            (3, 0, 50),
+            InitialDefaults(100, 100, "10.244.0.0/14"),
+            id="chosen",
         ),
     ],
 )
@@ -34,7 +39,12 @@ def test_growth(former, numbers, expected):
         b"\xff",
         *(
             _initial_defaults.render(one)
-            for one in (ScaleRecord(7), ScaleRecord([]), ScaleRecord(pod_network="x"), ScaleRecord(pod_network=1))
+            for one in (
+                InitialDefaults(7),
+                InitialDefaults([]),
+                InitialDefaults(pod_network="x"),
+                InitialDefaults(pod_network=1),
+            )
         ),
     ],
 )

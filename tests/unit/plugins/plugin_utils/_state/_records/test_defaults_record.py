@@ -26,7 +26,7 @@ def make_keys(store):
 
 
 def topology(store, **settings):
-    found, problems = _defaults_record.with_scale(inventory(**settings), store)
+    found, problems = _defaults_record.with_initial_defaults(inventory(**settings), store)
     assert problems == []
     return _topology.build_topology(found)
 
@@ -58,7 +58,7 @@ def test_cluster_of_an_earlier_version_keeps_its_network_and_its_folder(store, t
 
 def test_only_a_new_cluster_gets_a_label_and_keeps_it_in_another_checkout(store, tmp_path):
     def build(directory, **settings):
-        found, _problems = _defaults_record.with_scale(
+        found, _problems = _defaults_record.with_initial_defaults(
             inventory(**settings), store, directory=str(tmp_path / directory)
         )
         return _topology.build_topology(found)
@@ -135,7 +135,7 @@ def test_etcd_for_events_that_cannot_work_is_refused(settings, named):
 def test_running_cluster_gets_only_policies_from_its_kernels(store, is_new, abilities):
     if not is_new:
         make_keys(store)
-    found, _problems = _defaults_record.with_scale(inventory(), store, abilities=abilities)
+    found, _problems = _defaults_record.with_initial_defaults(inventory(), store, abilities=abilities)
     _defaults_record.record(store, _topology.build_topology(found), apply=True)
     make_keys(store)
     later = topology(store)["scale"]
@@ -156,7 +156,7 @@ def test_running_cluster_gets_only_policies_from_its_kernels(store, is_new, abil
 def test_flannel_of_a_new_cluster_follows_kube_proxy_to_nftables(store, is_new, abilities, mode):
     if not is_new:
         make_keys(store)
-    found, _problems = _defaults_record.with_scale(inventory(), store, abilities=abilities)
+    found, _problems = _defaults_record.with_initial_defaults(inventory(), store, abilities=abilities)
     _defaults_record.record(store, _topology.build_topology(found), apply=True)
     make_keys(store)
     assert topology(store)["network"]["plugin_mode"] == mode

@@ -27,7 +27,7 @@ def keys(*edits, **files):
 
 
 def write(directory, found, passphrase=""):
-    _key_import.write(str(directory), found, passphrase=passphrase, record=_initial_defaults.ScaleRecord())
+    _key_import.write(str(directory), found, passphrase=passphrase, record=_initial_defaults.InitialDefaults())
     return _authority.AuthorityStore(str(directory), passphrase)
 
 
