@@ -37,28 +37,6 @@ ENDED_PODS = "ended_pods"
 WEBHOOK_PODS = "webhook_pods"
 LATENCY = "latency"
 VOLUME_BACKUPS = "volume_backups"
-PROBE_NAMES = (
-    CONDITIONS,
-    TAINTS,
-    KUBELETS,
-    LEADERS,
-    AGGREGATED_APIS,
-    WEBHOOKS,
-    POD_CREATION,
-    CONTROLLERS,
-    SCHEDULING,
-    SANDBOXES,
-    TERMINATING,
-    DNS,
-    ADDONS,
-    EXTERNAL_DNS,
-    VOLUMES,
-    SIGNING_REQUESTS,
-    ENDED_PODS,
-    WEBHOOK_PODS,
-    LATENCY,
-    VOLUME_BACKUPS,
-)
 
 CLOUD_CONTROLLER = "cloud-controller-manager"
 

@@ -17,7 +17,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _node_plan,
     _object_record,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _model as _probes
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._observe import PROBES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption, _objects
 from tests import snapshots
 from tests.bench.played.etcd import EVENTS, OBJECTS, Member, Store
@@ -328,7 +328,7 @@ class Server(Member):
         if "nodes" in given.get("gather", ["nodes"]):
             result |= _cluster_state.describe_nodes(list(self.nodes().values()) if leader else [])
         if given.get("symptoms"):
-            result["symptoms"] = {question: {} for question in _probes.PROBE_NAMES if leader}
+            result["symptoms"] = {question: {} for question in PROBES if leader}
             # A test may write the results of some probes into this file of a master.
             if leader and self.path("/symptoms.json").exists():
                 result["symptoms"] |= json.loads(self.path("/symptoms.json").read_text())

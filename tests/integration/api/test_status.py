@@ -32,7 +32,6 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._status import 
     _reader,
     _terminating,
 )
-from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _model as _probes
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _findings,
     _parse,
@@ -124,7 +123,7 @@ class Status:
         source = _reader.ApiReader(
             {"m1": self.cluster.server}, context=_client.build_module_context(access or self.cluster.access())
         )
-        answers = {question: {} for question in _probes.PROBE_NAMES}
+        answers = {question: {} for question in _observe.PROBES}
         for question in questions:
             context = _reader.ProbeContext(
                 source, time.time() + later, "cluster.local", nodes, name_servers=self.name_servers
@@ -208,7 +207,7 @@ def test_module_asks_everything_and_changes_nothing(cluster, status):
     )
     dns = result["symptoms"].pop("dns")
     assert result["symptoms"] == {
-        one: {"symptoms": [], "failure": "", "limits": []} for one in _probes.PROBE_NAMES if one != "dns"
+        one: {"symptoms": [], "failure": "", "limits": []} for one in _observe.PROBES if one != "dns"
     }
     assert [one["cause"] for one in dns["symptoms"]] == ["does not exist"]
     assert cluster.api.get("/api/v1/pods")["items"] == []

@@ -14,7 +14,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import PROBE_NAMES
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._observe import PROBES
 from tests import observations
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -79,7 +79,7 @@ def cluster(*unhealthy: str) -> dict[str, Any]:
         "nodes": [{"name": name, "ready": True} for name in (*MASTERS, *WORKERS)],
         "addons": [{"kind": "Deployment", "name": "coredns", "reason": ""}],
         "etcd": {"reachable": True, "members": members, "quorum": {"spare": 1 - len(unhealthy)}},
-        "symptoms": {question: {} for question in PROBE_NAMES},
+        "symptoms": {question: {} for question in PROBES},
         "unread": [],
     }
 

@@ -44,6 +44,7 @@ from ._model import (
     VxlanTunnel,
     find_newest_snapshot_time,
 )
+from ._symptoms import PROBE_TOPICS
 
 KEY_FILES = {
     "/etc/kubernetes/kube-apiserver/encryption.yaml": "encryption",
@@ -286,7 +287,7 @@ def parse_api(result: Any, *, hosts: Mapping[str, str]) -> ApiState:
     symptoms = {}
     if any(not server.cause for server in servers.values()):
         probe_results = _as_mapping(result.get("symptoms"))
-        for probe in _probes.PROBE_NAMES:
+        for probe in PROBE_TOPICS:
             symptoms[probe] = _parse_probe_result(probe_results.get(probe), hosts=hosts)
     nodes = {}
     for entry in _as_mappings(result.get("nodes")):

@@ -68,7 +68,7 @@ _PHRASES = {
     "trust_store": "changed the trusted CAs",
     "user_binding": "changed the role bindings of a user",
 }
-"""What a module has done, if its name does not say what it changes."""
+"""Better words than "changed MODULE" for the names in stored records. A new module needs no row."""
 
 
 class RunRecorder:

@@ -9,11 +9,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.action import status
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _observe
-from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import (
-    PROBE_NAMES,
-    ProbeResult,
-    Symptom,
-)
+from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import ProbeResult, Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _checks,
     _findings,
@@ -47,7 +43,7 @@ def checks(symptoms, **changes):
 
 
 def test_each_question_is_asked_and_has_a_category():
-    assert set(PROBE_NAMES) == set(_observe.PROBES) == set(_symptoms.PROBE_TOPICS)
+    assert set(_observe.PROBES) == set(_symptoms.PROBE_TOPICS)
     assert len({one.name for one in _checks.CHECKS}) == len(_checks.CHECKS)
 
 
@@ -145,7 +141,7 @@ def test_symptoms_are_not_trusted(value):
     symptom = {one.name: value for one in dataclasses.fields(Symptom)}
     answers = {
         question: {"symptoms": [symptom, {**symptom, "kind": "pod"}, value], "limits": [value]}
-        for question in PROBE_NAMES
+        for question in _observe.PROBES
     }
     nodes = [{"name": "w1", "ready": True, "taints": [{"key": value}]}]
     api = _parse.parse_api({"servers": {"m1": {"version": "1.37.1"}}, "nodes": nodes, "symptoms": answers}, hosts={})

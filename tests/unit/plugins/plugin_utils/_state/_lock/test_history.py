@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.action import builtin
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim, _history
 
@@ -86,6 +89,11 @@ def test_modules_with_the_same_effect_share_a_line_and_unknown_ones_are_listed()
     changes = {"lineinfile": ["m1"], "file": ["m1", "m2"], "later_thing": ["m3"]}
     lines = _history.format_report([{**record(RESTART), "changes": changes}])
     assert lines[1:3] == ["  changed files on m1, m2", "  changed later thing on m3"]
+
+
+def test_each_phrase_belongs_to_a_module():
+    modules = {path.stem for path in Path(builtin.__file__).parents[1].glob("modules/*.py")}
+    assert set(_history._PHRASES) <= {*modules, *builtin.ARGUMENT_SPEC["module"]["choices"]}
 
 
 def test_run_is_listed_before_its_first_change_and_stays_if_a_module_is_interrupted():
