@@ -145,3 +145,9 @@ def test_record_of_a_reboot_is_shown_only_if_nothing_else_has_changed(file):
     name = yaml.safe_load(path.read_text())[-1]["name"]
     changes = [task("w1", name), task("w1", "Reboot the host"), task("w2", name)]
     assert _summary.format_changes(_summary.Run(changes)) == ["  w1: reboot the host", f"  w2: {name.lower()}"]
+
+
+def test_bookkeeping_tasks_exist():
+    files = Path(_summary.__file__).parents[3].glob("roles/reboot/tasks/*.yml")
+    text = "".join(file.read_text() for file in files)
+    assert [name for name in _summary.BOOKKEEPING_TASKS if f"name: {name}\n" not in text] == []
