@@ -206,6 +206,11 @@ options:
       - Uncordon the nodes if they could not be drained.
     type: bool
     default: false
+  skip_missing:
+    description:
+      - Internal. Leave out nodes that do not exist, or that are deleted during the task, as an autoscaler does with the nodes of pools.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -353,6 +358,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "waited": {"type": "float", "default": 0},
     "listed_pods": {"type": "list", "elements": "str"},
     "uncordon_on_failure": {"type": "bool", "default": False},
+    "skip_missing": {"type": "bool", "default": False},
 }
 
 START_SECONDS = 60.0

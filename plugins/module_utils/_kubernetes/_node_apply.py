@@ -25,7 +25,7 @@ class NodeEditor:
     Attributes:
         client: the client of the API.
         options: the options of the module.
-        wanted: the nodes that the options name.
+        wanted: the nodes that the options name. With C(skip_missing), each read drops those that are gone.
         timeout: the seconds that this call may wait. The action splits a long wait into several calls.
         is_last_call: whether the task fails if this time is over.
         done: the changes so far.
@@ -40,6 +40,12 @@ class NodeEditor:
 
     def read(self) -> dict[str, dict[str, Any]]:
         """Return the nodes of the task. If one is missing, all nodes, because the error names them."""
+        live = self._fetch_nodes()
+        if self.options["skip_missing"]:
+            self.wanted = [node for node in self.wanted if node.name in live]
+        return live
+
+    def _fetch_nodes(self) -> dict[str, dict[str, Any]]:
         wanted_names = {node.name for node in self.wanted}
         names = sorted(wanted_names.union(self.options["wait_ready"]))
         if len(names) <= MAX_SINGLE_READS:
@@ -64,6 +70,8 @@ class NodeEditor:
             try:
                 self.client.merge(_client.NODES.path(name=change.name), change.patch, manager=_node_plan.MANAGER)
             except _client.KubernetesError as error:
+                if error.status == 404 and self.options["skip_missing"]:
+                    continue
                 # On a conflict, compute the change again from the current object.
                 if error.status != 409:
                     raise

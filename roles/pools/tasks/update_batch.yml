@@ -1,18 +1,5 @@
 ---
-# An autoscaler may have deleted some since the run has planned.
-- name: Read which nodes still exist
-  quorate.kubernetes.pool_nodes:
-    server: "{{ __pools_server }}"
-    pki_directory: "{{ pools_pki_directory }}"
-    pki_passphrase: "{{ pools_pki_passphrase }}"
-    names: "{{ __pools_batch }}"
-    revisions: "{{ __pools_revisions }}"
-  check_mode: true
-  changed_when: false
-  diff: false
-  register: __pools_now
-  when: __pools_drains
-
+# An autoscaler may delete these nodes at any time.
 - name: "Drain {{ __pools_batch | join(', ') }}"
   quorate.kubernetes.node:
     server: "{{ __pools_server }}"
@@ -20,11 +7,12 @@
     pki_passphrase: "{{ pools_pki_passphrase }}"
     nodes: "{{ __pools_drain.nodes }}"
     state: drained
+    skip_missing: true
     uncordon_on_failure: true
     wait_timeout: "{{ __pools_drain.timeout }}"
   vars:
-    __pools_drain: "{{ lookup('quorate.kubernetes.drain_settings', __pools_now.nodes | map(attribute='name') | list, nodes=__pools_read.nodes) }}"
-  when: __pools_drains and __pools_now.nodes | length > 0
+    __pools_drain: "{{ lookup('quorate.kubernetes.drain_settings', __pools_batch, nodes=__pools_read.nodes) }}"
+  when: __pools_drains
 
 - name: Mark the canary
   ansible.builtin.include_role:
@@ -51,6 +39,7 @@
     pki_passphrase: "{{ pools_pki_passphrase }}"
     nodes: "{{ __pools_released.nodes }}"
     state: uncordoned
+    skip_missing: true
   when: __pools_released.nodes | length > 0
 
 - name: Test the canary

@@ -18,6 +18,7 @@
     pki_directory: "{{ pools_pki_directory }}"
     pki_passphrase: "{{ pools_pki_passphrase }}"
     nodes: "{{ __pools_plan.properties }}"
+    skip_missing: true
     wait_timeout: 10
   when: __pools_plan.properties | length > 0
 

@@ -256,6 +256,8 @@ class Server(Member):
         self._server(given)
         wants = _node_plan.parse_nodes(given)
         nodes = self.nodes({*(want.name for want in wants), *given.get("wait_ready", ())})
+        if given.get("skip_missing"):
+            wants = [want for want in wants if want.name in nodes]
         changes = _node_plan.plan_changes(given.get("state", "present"), wants, nodes, by="quorate", force=False)
         for change in () if given.get(CHECK) else (one for one in changes if one.before):
             host, after = self.other(change.name), change.after

@@ -130,6 +130,16 @@ def test_only_nodes_that_the_module_cordoned_are_uncordoned(cluster: harness.Clu
     assert "no node missing" in cluster.run_module("node", name="missing", state="cordoned")["msg"]
 
 
+def test_missing_nodes_can_be_skipped(cluster: harness.Cluster) -> None:
+    cluster.create_node("stays")
+    nodes = [{"name": name, "labels": {"tier": "web"}} for name in ("gone", "stays")]
+    for state in ("present", "drained", "uncordoned"):
+        both = cluster.run_module("node", nodes=nodes, state=state, skip_missing=True, wait_timeout=5)
+        assert (both.get("failed"), both["nodes"]) == (None, ["stays"])
+        alone = cluster.run_module("node", nodes=nodes[:1], state=state, skip_missing=True, wait_timeout=5)
+        assert (alone.get("failed"), alone["changed"]) == (None, False)
+
+
 def test_drain_respects_disruption_budgets(cluster: harness.Cluster, namespace: str) -> None:
     cluster.create_node("d1")
     cluster.create_node("d2")

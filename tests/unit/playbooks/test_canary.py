@@ -116,8 +116,7 @@ def add_pool_node(cluster, name, *, address):
 
 
 def list_releases(run):
-    calls = [given for _host, module, given in run.calls if module == "pool_nodes"]
-    return [name for given in calls if not given["_ansible_check_mode"] for name in given["names"]]
+    return [name for _host, module, given in run.calls if module == "pool_nodes" for name in given["names"]]
 
 
 def test_deleted_canary_of_a_pool_stops_the_run(cluster):
@@ -126,8 +125,8 @@ def test_deleted_canary_of_a_pool_stops_the_run(cluster):
     for number in (1, 2, 3):
         add_pool_node(cluster, f"web-{number}", address=f"10.0.1.{number}")
 
-    def scale_down(_host, module, _given, _answer):
-        if module == "pool_nodes":
+    def scale_down(_host, module, given, _answer):
+        if module == "node" and given.get("state") == "drained" and "web-1" in str(given.get("nodes")):
             cluster.change("web-1", node=None)
 
     cluster.watch = scale_down

@@ -16,6 +16,9 @@ from ..._plan._rollout import _rollout_plan
 
 NodeSummary = Mapping[str, Any]
 
+SCALE_DOWN_TAINTS = ("DeletionCandidateOfClusterAutoscaler", "ToBeDeletedByClusterAutoscaler")
+"""The cluster autoscaler sets these on nodes that it will delete soon."""
+
 
 def get_pool(node: NodeSummary) -> str:
     return str(node["labels"].get(_model.POOL, ""))
@@ -38,6 +41,8 @@ def plan(
     # An interrupted or failed run has left these cordoned. They come first, so that no more nodes are out of use.
     resumed = [node for node in known if node["cordoned_by"] and node["ready"]]
     to_update = [node for node in outdated if node["ready"] and not node["cordoned_by"]]
+    # The first node of a pool tests the revision for the others, so it should be one that stays.
+    to_update.sort(key=_is_scaled_down)
     canaries = [node for node in known if _node_plan.CANARY in node["annotations"]] if tests_canaries else []
     if new_canaries:
         canaries = _add_canaries(canaries, candidates=[*resumed, *to_update])
@@ -62,6 +67,10 @@ def plan(
         "properties": properties,
         "without_pool": [node["name"] for node in pool_nodes if get_pool(node) not in pools],
     }
+
+
+def _is_scaled_down(node: NodeSummary) -> bool:
+    return any(taint["key"] in SCALE_DOWN_TAINTS for taint in node["taints"])
 
 
 def _add_canaries(canaries: list[NodeSummary], *, candidates: Iterable[NodeSummary]) -> list[NodeSummary]:

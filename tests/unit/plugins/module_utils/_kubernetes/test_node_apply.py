@@ -1,4 +1,4 @@
-"""Retry of the module node after a conflict with another client of the API."""
+"""Retry of the module node after a conflict with another client of the API, which may also delete the node."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ PARAMETERS: dict[str, Any] = {
     "state": "drained",
     "cordoned_by": "quorate",
     "force": False,
+    "skip_missing": False,
     "wait_timeout": 5,
     "wait_part": None,
     "wait_ready": [],
@@ -24,9 +25,9 @@ PARAMETERS: dict[str, Any] = {
 
 
 class FakeClient:
-    """An API with one node. The first patch fails with a conflict."""
+    """An API with one node. The first patch fails, by default with a conflict."""
 
-    def __init__(self, *, cordoned: bool) -> None:
+    def __init__(self, *, cordoned: bool, status: int = 409) -> None:
         metadata: dict[str, Any] = {
             "name": "w1",
             "resourceVersion": "1",
@@ -34,6 +35,7 @@ class FakeClient:
         }
         self._node = {"metadata": metadata, "spec": {"unschedulable": True} if cordoned else {}}
         self._conflict = True
+        self._status = status
         self.patches: list[Mapping[str, Any]] = []
 
     def get(self, path: str) -> dict[str, Any]:
@@ -46,7 +48,7 @@ class FakeClient:
         if self._conflict:
             self._conflict = False
             self._node["metadata"]["resourceVersion"] = "2"
-            raise _client.KubernetesError("conflict", status=409)
+            raise _client.KubernetesError("conflict", status=self._status)
         self.patches.append(patch)
         return {}
 
@@ -65,3 +67,12 @@ def test_change_is_retried_after_a_conflict(state: str, cordoned: bool, unschedu
     assert [(patch["metadata"]["resourceVersion"], patch["spec"]["unschedulable"]) for patch in client.patches] == [
         ("2", unschedulable)
     ]
+
+
+def test_node_that_is_deleted_just_before_its_patch_can_be_skipped() -> None:
+    nodes = _node_apply.NodeEditor(FakeClient(cordoned=False, status=404), {**PARAMETERS, "skip_missing": True})  # type: ignore[arg-type]
+    nodes.change()
+    assert nodes.done == []
+
+    with pytest.raises(_client.KubernetesError):
+        _node_apply.NodeEditor(FakeClient(cordoned=False, status=404), PARAMETERS).change()  # type: ignore[arg-type]

@@ -55,3 +55,11 @@ def test_canary_of_an_earlier_run_comes_first_even_if_it_is_not_ready():
     assert plan_canaries(nodes, tests_canaries=True) == (["web-2"], [["web-2"], ["web-1"]])
     assert plan_canaries(nodes, tests_canaries=True, new_canaries=True) == (["web-2"], [["web-2"], ["web-1"]])
     assert plan_canaries(nodes) == ([], [["web-1"]])
+
+
+def test_nodes_that_the_autoscaler_will_delete_come_last():
+    deleted = node("web-1", taints=[{"key": "ToBeDeletedByClusterAutoscaler", "effect": "NoSchedule"}])
+    idle = node("web-2", taints=[{"key": "DeletionCandidateOfClusterAutoscaler", "effect": "PreferNoSchedule"}])
+    nodes = [deleted, idle, node("web-3")]
+    assert plan_canaries(nodes) == ([], [["web-3"], ["web-1", "web-2"]])
+    assert plan_canaries(nodes, tests_canaries=True, new_canaries=True)[0] == ["web-3"]
