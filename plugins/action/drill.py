@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils._etcd import _drill_plan
-from ..module_utils._problem import to_one_line
+from ..module_utils._problem import format_count, to_one_line
 from ..plugin_utils._action import _arguments, _host_action
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._run_files import _run_folder
@@ -22,7 +22,6 @@ from ..plugin_utils._operations._backup import _backups, _keys, _preparation, _p
 from ..plugin_utils._operations._drill import _proof
 from ..plugin_utils._operations._drill._proof import DrillError
 from ..plugin_utils._report._status._model import find_newest_snapshot_time
-from ..plugin_utils._report._status._terms import format_count
 from ..plugin_utils._settings._variables import _value_checks
 from ..plugin_utils._state._pki import _authority
 from ..plugin_utils._state._remote import _client, _snapshots, _uploads

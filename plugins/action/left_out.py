@@ -21,5 +21,5 @@ class ActionModule(_base.LocalAction):
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         # Its command must not be truncated.
-        problem = _contact.read_problem(task_vars["inventory_hostname"])
+        problem = _contact.read_failure(task_vars["inventory_hostname"])
         raise AnsibleConnectionFailure(f"Left out: {problem or to_one_line(arguments['reason'])}")

@@ -169,7 +169,7 @@ def _parse_host(topology: Topology, name: str, variables: Mapping[str, Any]) -> 
         plugin=topology["network"]["plugin"],
         binary_directories=[*topology["binaries"].values(), topology["control_plane"]["directory"]],
     )
-    return dataclasses.replace(host, contact=_contact.read_problem(name)) if host.problem else host
+    return dataclasses.replace(host, contact=_contact.read_failure(name)) if host.problem else host
 
 
 def _list_backup_files(backup_directory: str | None) -> list[str]:

@@ -184,7 +184,7 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
         left_out=left_out,
         lost=lost,
         has_stopped=has_stopped,
-        contact_problems=_contact.read_problems(left_out | lost),
+        contact_failures=_contact.read_failures(left_out | lost),
         outside=hosts.difference(task_vars["ansible_play_hosts_all"]) if task_vars.get("ansible_limit") else (),
         in_maintenance=[_maintenance.describe(name, out[name]) for name in cluster.in_maintenance if hosts],
         has_hooks=bool(topology and topology["hooks"]),

@@ -143,7 +143,7 @@ def _conclude(
     """Decide, and store the outcome for later tasks. Return the failure or the warnings of this task."""
     purpose = arguments["purpose"]
     topology = validation.topology
-    denying = [host for host, problem in _contact.read_problems().items() if problem.is_host_up]
+    denying = [host for host, problem in _contact.read_failures().items() if problem.is_host_up]
     validation = dataclasses.replace(validation, denying=denying, traces=_find_traces(topology, arguments))
     outcome = validation.decide(purpose, older_keys=arguments["older_keys"])
     if outcome.refusals:

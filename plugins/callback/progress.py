@@ -185,7 +185,7 @@ class CallbackModule(CallbackBase):
             finished=not stats.failures and self._left_out.union(self._ends_window).issuperset(stats.dark),
             then=self._next_step,
             further_steps=[] if stats.failures else self._further_steps,
-            contact_problems=_contact.read_problems(),
+            contact_failures=_contact.read_failures(),
         )
         self._display.banner("SUMMARY")
         for line in lines:

@@ -124,6 +124,11 @@ def show_hosts(hosts: Iterable[str], *, most: int = MAX_SHOWN_HOSTS) -> str:
     return f"{', '.join(names[:most])} and {len(names) - most} more"
 
 
+def format_count(number: int, word: str) -> str:
+    """Return a number with its noun, such as "1 day" or "2 days"."""
+    return f"{number} {word}" if number == 1 else f"{number} {word}s"
+
+
 def merge(problems: Iterable[Problem], *, all_hosts: Collection[str]) -> list[dict[str, str]]:
     """Merge equal problems of several hosts.
 
@@ -192,8 +197,7 @@ def format_warnings(problems: Iterable[Problem], *, all_hosts: Collection[str]) 
 
 def render(entries: Collection[dict[str, str]], *, so_far: str = NOT_CONTACTED) -> str:
     """Format the first problems as one message, which also says what the run has done so far."""
-    count = "1 problem" if len(entries) == 1 else f"{len(entries)} problems"
-    lines = [f"The inventory cannot be used: {count}. {so_far}"]
+    lines = [f"The inventory cannot be used: {format_count(len(entries), 'problem')}. {so_far}"]
     for number, entry in enumerate(list(entries)[:MAX_SHOWN_PROBLEMS], start=1):
         lines += [f"{number:>3}. {entry['where']}: {entry['what']}", f"     -> {entry['remedy']}"]
     if len(entries) > MAX_SHOWN_PROBLEMS:

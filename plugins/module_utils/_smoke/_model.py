@@ -81,7 +81,3 @@ def merge_findings(findings: Iterable[Finding]) -> list[Finding]:
     for finding in findings:
         nodes.setdefault((finding.what, finding.remedy), set()).update(finding.hosts)
     return [Finding(ERROR, what, cause, tuple(sorted(names))) for (what, cause), names in nodes.items()]
-
-
-def format_count(number: int, noun: str) -> str:
-    return f"{number} {noun}" + ("" if number == 1 else "s")

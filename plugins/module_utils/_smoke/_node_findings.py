@@ -12,8 +12,8 @@ from typing import Any
 
 from .._kubernetes import _readiness
 from .._kubernetes._model import KubernetesObject
-from .._problem import ERROR, Finding, show_hosts, to_one_line
-from ._model import CheckOutcome, format_count, merge_findings
+from .._problem import ERROR, Finding, format_count, show_hosts, to_one_line
+from ._model import CheckOutcome, merge_findings
 
 # Words in the message of a kubelet, and the cause that they point to. The first match counts.
 POD_CAUSES = (

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: explains why a run cannot log in to a host, use sudo there, or start Python.
 
-A run goes on without such a host until a check refuses. So it remembers the problem, and repeats it in its last lines.
+A run goes on without such a host until a check refuses. So it remembers the failure, and repeats it in its last lines.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ OLD_PYTHON = ("Ansible requires Python", "ansible-core requires a minimum of Pyt
 
 
 def explain_error(error: str, connection: Any, *, host: str) -> ContactFailure | None:
-    """Return the problem that an error of a connection shows, if it is a known one."""
+    """Return the failure that an error of a connection shows, if it is a known one."""
 
     def read_login() -> _ssh_login.Login:
         return _ssh_login.read_login(connection) if connection.transport == "ssh" else _ssh_login.Login(host)
@@ -76,52 +76,52 @@ def _misses_prompt(become: Any) -> bool:
 
 
 def shorten(message: str) -> str:
-    """Return the error of a contact as a phrase. Of a known problem this is the cause, as the remedy comes later."""
+    """Return the error of a contact as a phrase. Of a known failure this is the cause, as the remedy comes later."""
     if message.startswith(_contact_causes.INTRODUCTION):
         message = message.removeprefix(_contact_causes.INTRODUCTION).partition(". ")[0]
     return to_one_line(message) or "it is unreachable"
 
 
-def remember(host: str, problem: ContactFailure | None) -> None:
+def remember(host: str, failure: ContactFailure | None) -> None:
     """Store the outcome of the last contact with a host. Each host has a file, because tasks run in parallel."""
     name = _get_file_name(host)
-    if problem:
-        _run_folder.write(name, [host, dataclasses.asdict(problem)])
+    if failure:
+        _run_folder.write(name, [host, dataclasses.asdict(failure)])
     else:
         _run_folder.path(name).unlink(missing_ok=True)
 
 
-def read_problem(host: str) -> ContactFailure | None:
+def read_failure(host: str) -> ContactFailure | None:
     entry = _run_folder.read(_get_file_name(host))
     return ContactFailure(**entry[1]) if entry else None
 
 
-def read_problems(hosts: Collection[str] | None = None) -> dict[str, ContactFailure]:
-    """Return the problem of each host whose last contact has failed for a known cause. By default, of all hosts."""
-    problems = {}
+def read_failures(hosts: Collection[str] | None = None) -> dict[str, ContactFailure]:
+    """Return the failure of each host whose last contact has failed for a known cause. By default, of all hosts."""
+    failures = {}
     for path in _run_folder.path(FOLDER).glob("*"):
         # A file with a suffix is still being written.
         entry = None if path.suffix else _run_folder.read(f"{FOLDER}/{path.name}")
         if entry:
             host, fields = entry
-            problems[host] = ContactFailure(**fields)
-    return {host: problems[host] for host in sorted(problems) if hosts is None or host in hosts}
+            failures[host] = ContactFailure(**fields)
+    return {host: failures[host] for host in sorted(failures) if hosts is None or host in hosts}
 
 
 def _get_file_name(host: str) -> str:
     return f"{FOLDER}/{hashlib.sha256(host.encode()).hexdigest()}"
 
 
-def format_report(problems: Mapping[str, ContactFailure]) -> list[str]:
+def format_report(failures: Mapping[str, ContactFailure]) -> list[str]:
     """Return the lines that name each cause with its hosts, its remedy and the commands."""
     hosts_by_cause: dict[str, list[str]] = {}
-    for host, problem in problems.items():
-        hosts_by_cause.setdefault(problem.cause, []).append(host)
+    for host, failure in failures.items():
+        hosts_by_cause.setdefault(failure.cause, []).append(host)
     groups = list(hosts_by_cause.values())
     lines = [HEADING] if groups else []
     for hosts in groups[:MAX_SHOWN_CAUSES]:
-        first = problems[hosts[0]]
-        commands = list(dict.fromkeys(problems[host].command for host in hosts if problems[host].command))
+        first = failures[hosts[0]]
+        commands = list(dict.fromkeys(failures[host].command for host in hosts if failures[host].command))
         lines.append(f"  {show_hosts(hosts)}: {first.cause}.")
         lines.append(f"    {first.remedy}{':' if commands else '.'}")
         lines.extend(f"      {command}" for command in commands[:MAX_SHOWN_COMMANDS])
@@ -134,8 +134,8 @@ def format_report(problems: Mapping[str, ContactFailure]) -> list[str]:
 
 
 def add_report(message: str) -> str:
-    """Return the message of a refusal with the problems of this run at its end. They may be what has led to it."""
-    return "\n".join([remove_report(message), *format_report(read_problems())])
+    """Return the message of a refusal with the failures of this run at its end. They may be what has led to it."""
+    return "\n".join([remove_report(message), *format_report(read_failures())])
 
 
 def remove_report(message: str) -> str:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds the cause and the remedy in an error of SSH, sudo or Python.
 
-A host can write anything into these errors. So a problem quotes only what a narrow pattern has matched.
+A host can write anything into these errors. So a failure quotes only what a narrow pattern has matched.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ class ContactFailure:
     """Why a run cannot work on a host.
 
     Attributes:
-        cause: a phrase without a full stop that is the same for all hosts with this problem.
+        cause: a phrase without a full stop that is the same for all hosts with this failure.
         remedy: what to do, without the last full stop.
         command: a command line for the control node that does it. Empty if there is none.
         option: an option of ansible-playbook that does it. Empty if there is none.
@@ -260,7 +260,7 @@ PROMPT_TIMEOUT = re.compile(r"waiting for (privilege escalation|become success)"
 
 
 def explain(error: str, *, read_login: Callable[[], Login], misses_prompt: bool = False) -> ContactFailure | None:
-    """Return the problem that the text of an error shows, or None if it is of another kind.
+    """Return the failure that the text of an error shows, or None if it is of another kind.
 
     Args:
         error: the message of Ansible, or the output of a command that has failed.

@@ -156,7 +156,7 @@ def summarize(
     finished: bool = False,
     then: str = "",
     further_steps: Sequence[str] = (),
-    contact_problems: Mapping[str, ContactFailure] | None = None,
+    contact_failures: Mapping[str, ContactFailure] | None = None,
 ) -> list[str]:
     """Format the report at the end of a run that has failed.
 
@@ -168,10 +168,10 @@ def summarize(
         finished: whether the run has completed its plan on all other hosts.
         then: what to do instead of running the same command again.
         further_steps: what the playbook has advised in its own summary.
-        contact_problems: why the run could not work on some hosts.
+        contact_failures: why the run could not work on some hosts.
     """
     took = format_duration(seconds)
-    problems = contact_problems or {}
+    problems = contact_failures or {}
     report = _contact.format_report(problems)
     # The report has these, with all their commands.
     failures = [failure for failure in failures if not _is_explained(failure, problems)]

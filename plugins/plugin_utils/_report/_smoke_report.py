@@ -12,8 +12,8 @@ import textwrap
 from collections.abc import Mapping
 from typing import Any
 
-from ...module_utils._problem import ERROR, Finding, show_hosts, strip_unprintable, to_one_line
-from ...module_utils._smoke._model import CHECKS, FAILED, CheckOutcome, format_count
+from ...module_utils._problem import ERROR, Finding, format_count, show_hosts, strip_unprintable, to_one_line
+from ...module_utils._smoke._model import CHECKS, FAILED, CheckOutcome
 
 SHOWN_FINDINGS = 5
 MAX_TEXT_LENGTH = 1000

@@ -72,7 +72,7 @@ class Run:
         left_out: the workers that have failed, and that the run went on without.
         lost: the hosts that were unreachable, or have failed.
         has_stopped: whether no host has come to the end of the run.
-        contact_problems: why the run could not work on some of these hosts.
+        contact_failures: why the run could not work on some of these hosts.
         outside: the hosts outside of the limit.
         in_maintenance: a sentence for each host that the run has left alone, because it is out.
         has_hooks: whether the inventory has hooks.
@@ -90,7 +90,7 @@ class Run:
     left_out: Collection[str] = ()
     lost: Collection[str] = ()
     has_stopped: bool = False
-    contact_problems: Mapping[str, ContactFailure] = dataclasses.field(default_factory=dict)
+    contact_failures: Mapping[str, ContactFailure] = dataclasses.field(default_factory=dict)
     outside: Collection[str] = ()
     in_maintenance: Sequence[str] = ()
     has_hooks: bool = False
@@ -146,7 +146,7 @@ def format_summary(run: Run) -> list[str]:
         lines.append(f"Outside of the limit: {show_hosts(run.outside)}")
     lines.extend(f"Left alone: {line}." for line in run.in_maintenance[:SHOWN_LINES])
     lines.extend(run.postponed)
-    lines.extend(_contact.format_report(run.contact_problems))
+    lines.extend(_contact.format_report(run.contact_failures))
     return lines + _run_report.format_next_steps(run.then)
 
 

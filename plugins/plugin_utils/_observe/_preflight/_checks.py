@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the list of all checks of the preflight, and the lines that their findings become."""
+"""Private to quorate.kubernetes: the list of all checks of the preflight, and the lines that their findings become.
+
+A check gets PreflightFacts, and yields findings. A test fails if a function check_* is never used.
+"""
 
 from __future__ import annotations
 

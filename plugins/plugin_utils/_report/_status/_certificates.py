@@ -9,11 +9,11 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from ....module_utils._pki import _model as _pki_model
-from ....module_utils._problem import ERROR, WARNING, Finding, Severity, show_hosts
+from ....module_utils._problem import ERROR, WARNING, Finding, Severity, format_count, show_hosts
 from ..._state._pki import _authority_apply, _rotation
 from ..._state._witness._validation import KEY_CATEGORIES
 from ._model import ClusterFacts
-from ._terms import CERTIFICATES, DAY, KEYS, format_count, format_days, format_playbook, format_ssh, group_hosts
+from ._terms import CERTIFICATES, DAY, KEYS, format_days, format_playbook, format_ssh, group_hosts
 
 
 class InstalledCertificate(NamedTuple):

@@ -9,12 +9,12 @@ from collections.abc import Iterator, Mapping
 
 from ....module_utils._etcd import _maintenance_plan, _quorum
 from ....module_utils._kubernetes import _cluster_state
-from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts
+from ....module_utils._problem import ERROR, WARNING, Finding, format_count, show_hosts
 from ....module_utils._status import _model as _probes
 from ..._state._etcd_data import _recovery_plan
 from . import _symptoms
 from ._model import ClusterFacts
-from ._terms import API, ETCD, format_count, format_playbook, format_ssh, group_hosts
+from ._terms import API, ETCD, format_playbook, format_ssh, group_hosts
 
 
 def describe_fault_tolerance(facts: ClusterFacts) -> str:

@@ -13,7 +13,7 @@ from collections.abc import Iterator, Sequence
 from ....module_utils import _component_table, _effects
 from ....module_utils._components._model import CRASH_LOOP
 from ....module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
-from ....module_utils._problem import ERROR, WARNING, Finding, show_hosts
+from ....module_utils._problem import ERROR, WARNING, Finding, format_count, show_hosts
 from ..._action._contact_causes import ContactFailure
 from ..._observe._preflight import _fitness
 from ..._settings._hosts import _runtime_rebuild
@@ -29,7 +29,6 @@ from ._terms import (
     NETWORK,
     NODES,
     conjugate_be,
-    format_count,
     format_playbook,
     format_ssh,
     group_hosts,

@@ -9,7 +9,7 @@ import shlex
 from collections.abc import Callable, Collection, Iterable
 from typing import TypeVar
 
-from ....module_utils._problem import ERROR, Finding
+from ....module_utils._problem import ERROR, Finding, format_count
 from ._model import ClusterFacts, HostState
 
 # States
@@ -59,11 +59,6 @@ Key = TypeVar("Key")
 
 def get_state(finding: Finding) -> str:
     return BROKEN if finding.severity is ERROR else WARNING
-
-
-def format_count(number: int, word: str) -> str:
-    """Return a number with its noun, such as "1 day" or "2 days"."""
-    return f"{number} {word}" if number == 1 else f"{number} {word}s"
 
 
 def format_days(seconds: float) -> str:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ....module_utils._problem import format_count
 from ....module_utils._timestamp import parse_api_time
 from .. import _timers
 from . import _terms
@@ -33,7 +34,7 @@ def format_size(report: StatusReport) -> str:
 
     def format_role(role: str, noun: str) -> str:
         number = sum(role in host["roles"] for host in report["hosts"])
-        return _terms.format_count(number, noun)
+        return format_count(number, noun)
 
     parts = [format_role("master", "master"), format_role("worker", "worker")]
     has_external_etcd = any(host["roles"] == ["etcd"] for host in report["hosts"])

@@ -85,7 +85,7 @@ def contact(recorded: dict[str, Any], *, second: dict[str, Any] | None = None, *
 def test_real_error_becomes_cause_and_remedy(case: str, source: str) -> None:
     recorded = RECORDED[case][source]
     result = contact(recorded)
-    problem = _contact.read_problems()["m1"]
+    problem = _contact.read_failures()["m1"]
     assert EXPECTED[case] in str(problem)
     assert problem.is_host_up is (case not in MAY_BE_DOWN)
     assert _contact.shorten(str(problem)) == problem.cause

@@ -236,7 +236,7 @@ def test_summary_has_the_problems_of_the_first_contact_once(
     others: list[Failure], finished: bool, end: list[str]
 ) -> None:
     lines = _run_report.summarize(
-        [], [DENIED, *others], seconds=2, check=False, finished=finished, contact_problems={"m3": NEW_KEY}
+        [], [DENIED, *others], seconds=2, check=False, finished=finished, contact_failures={"m3": NEW_KEY}
     )
     assert lines[-len(end) :] == end
     assert "\n".join(lines).count(NEW_KEY.command) == 1
