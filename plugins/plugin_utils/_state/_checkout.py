@@ -159,20 +159,14 @@ class ClusterDirectory:
         """Add the replaced etcd members, the hosts that are expelled or out, and the detected addresses."""
         run = self._run
         groups, group_problems = _group_checks.clean_removal_groups(run.inventory.groups, run.parsed.settings.values)
-        inventory = dataclasses.replace(run.inventory, groups=groups)
-        inventory, replacement_problems = _inventory_records.with_replacements(
-            inventory, directory=self._path, from_this_run=run.arguments["replaced"]
+        run.inventory, problems = _inventory_records.with_host_records(
+            dataclasses.replace(run.inventory, groups=groups),
+            directory=self._path,
+            replaced=run.arguments["replaced"],
+            expelled=run.arguments["expelled"],
+            addresses=run.arguments["addresses"],
         )
-        inventory, expulsion_problems = _inventory_records.with_expulsions(
-            inventory, directory=self._path, from_this_run=run.arguments["expelled"]
-        )
-        inventory, address_problems = _inventory_records.with_addresses(
-            inventory, directory=self._path, from_this_run=run.arguments["addresses"]
-        )
-        run.inventory, maintenance_problems = _inventory_records.with_maintenance(inventory, directory=self._path)
-        run.report(
-            [*group_problems, *address_problems, *replacement_problems, *expulsion_problems, *maintenance_problems]
-        )
+        run.report([*group_problems, *problems])
 
     def _add_cluster_records(self) -> None:
         """Add the pinned images, the initial defaults, the versions and the port of CoreDNS."""

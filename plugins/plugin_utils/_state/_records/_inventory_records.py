@@ -1,16 +1,14 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads and prunes the records about the hosts of the inventory.
-
-Each C(with_) function returns a copy of the inventory, and the problems that kept it from reading the record.
-"""
+"""Private to quorate.kubernetes: reads and prunes the records about the hosts of the inventory."""
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from ....module_utils._artifacts._plan import ArtifactError
 from ....module_utils._names import to_node_name
@@ -25,18 +23,47 @@ from . import _files, _pins
 IN_THIS_RUN = "now"
 
 
-def with_replacements(
-    inventory: Inventory, *, directory: str, from_this_run: Mapping[str, str]
+def with_host_records(
+    inventory: Inventory,
+    *,
+    directory: str,
+    replaced: Mapping[str, str],
+    expelled: Iterable[str],
+    addresses: Mapping[str, str],
 ) -> tuple[Inventory, list[Problem]]:
-    """Add the recorded replacements of etcd members to the inventory, and those of this run."""
-    try:
+    """Add the records to the inventory, and what this run has replaced, expelled or found. Report unreadable ones."""
+    problems: list[Problem] = []
+
+    @contextlib.contextmanager
+    def reporting(remedy: str) -> Iterator[None]:
+        try:
+            yield
+        except (_local.LocalError, _record.RecordError) as error:
+            problems.append(Problem(str(error), f"Correct the file, or {remedy}: {directory}", place="all hosts"))
+
+    with reporting("restore the one that the playbook heal wrote"):
         replacements = _replacement.parse(_files.read(directory, _replacement.FILE))
-    except (_local.LocalError, _record.RecordError) as error:
-        remedy = f"Correct the file, or restore the one that the playbook heal wrote: {directory}"
-        return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
-    for member, spare in from_this_run.items():
-        replacements.append(_replacement.Replacement(str(member), str(spare), IN_THIS_RUN))
-    return dataclasses.replace(inventory, replacements=tuple(replacements)), []
+        for member, spare in replaced.items():
+            replacements.append(_replacement.Replacement(str(member), str(spare), IN_THIS_RUN))
+        inventory = dataclasses.replace(inventory, replacements=tuple(replacements))
+    with reporting("restore the one that the playbook remove wrote"):
+        inventory = dataclasses.replace(inventory, expulsions=_list_expulsions(directory, expelled))
+    with reporting("delete it and run site"):
+        recorded = _addresses.parse(_files.read(directory, _addresses.FILE))
+        inventory = dataclasses.replace(inventory, found_addresses={**recorded, **addresses})
+    with reporting("delete it. The next run then takes the copy of the cluster"):
+        inventory = dataclasses.replace(inventory, maintenance=read_maintenance(directory))
+    return inventory, problems
+
+
+def _list_expulsions(directory: str, from_this_run: Iterable[str]) -> tuple[_expulsion.Expulsion, ...]:
+    now = time.time()
+    expulsions = _expulsion.select_expelled(_expulsion.select_unexpired(read_expulsions(directory), now=now))
+    already_expelled = {expulsion.host for expulsion in expulsions}
+    for node in dict.fromkeys(to_node_name(name.strip()) for name in from_this_run):
+        if node not in already_expelled:
+            expulsions.append(_expulsion.create_expulsion(node, now=now))
+    return tuple(expulsions)
 
 
 def forget_replacements(inventory: Inventory, *, directory: str) -> None:
@@ -46,24 +73,6 @@ def forget_replacements(inventory: Inventory, *, directory: str) -> None:
     if remaining != recorded:
         settled = [replacement for replacement in recorded if replacement not in remaining]
         _files.write(directory, _replacement.FILE, _replacement.render(remaining, settled=settled))
-
-
-def with_expulsions(
-    inventory: Inventory, *, directory: str, from_this_run: Iterable[str]
-) -> tuple[Inventory, list[Problem]]:
-    """Add the recorded expelled hosts to the inventory, and those of this run."""
-    try:
-        recorded = read_expulsions(directory)
-    except (_local.LocalError, _record.RecordError) as error:
-        remedy = f"Correct the file, or restore the one that the playbook remove wrote: {directory}"
-        return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
-    now = time.time()
-    expulsions = _expulsion.select_expelled(_expulsion.select_unexpired(recorded, now=now))
-    already_expelled = {expulsion.host for expulsion in expulsions}
-    for node in dict.fromkeys(to_node_name(name.strip()) for name in from_this_run):
-        if node not in already_expelled:
-            expulsions.append(_expulsion.create_expulsion(node, now=now))
-    return dataclasses.replace(inventory, expulsions=tuple(expulsions)), []
 
 
 def forget_expulsions(*, directory: str) -> None:
@@ -86,31 +95,9 @@ def add_expulsions(expulsions: Iterable[_expulsion.Expulsion], *, directory: str
     _files.write(directory, _expulsion.FILE, "".join(f"{line}\n" for line in lines))
 
 
-def with_maintenance(inventory: Inventory, *, directory: str) -> tuple[Inventory, list[Problem]]:
-    """Add the hosts that are out for maintenance to the inventory."""
-    try:
-        recorded = read_maintenance(directory)
-    except (_local.LocalError, _record.RecordError) as error:
-        remedy = f"Correct the file, or delete it. The next run then takes the copy of the cluster: {directory}"
-        return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
-    return dataclasses.replace(inventory, maintenance=recorded), []
-
-
 def read_maintenance(directory: str) -> dict[str, str]:
     """Return since when each recorded host is out, also if the inventory lacks it."""
     return _maintenance.parse(_files.read(directory, _maintenance.FILE))
-
-
-def with_addresses(
-    inventory: Inventory, *, directory: str, from_this_run: Mapping[str, str]
-) -> tuple[Inventory, list[Problem]]:
-    """Add the recorded addresses to the inventory, and those that this run has found."""
-    try:
-        recorded = _addresses.parse(_files.read(directory, _addresses.FILE))
-    except (_local.LocalError, _record.RecordError) as error:
-        remedy = f"Correct the file, or delete it and run site: {directory}"
-        return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
-    return dataclasses.replace(inventory, found_addresses={**recorded, **from_this_run}), []
 
 
 def record_addresses(inventory: Inventory, *, directory: str) -> None:

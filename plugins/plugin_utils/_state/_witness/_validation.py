@@ -33,6 +33,7 @@ OLDER_KEY_CATEGORIES = frozenset({Category.OLDER_KEYS, Category.OTHER_POOL_KEYS}
 """The findings that restore_older_keys overrides."""
 
 ALWAYS_ACCEPTED = frozenset({Category.ABSENT_WORKER, Category.UNFINISHED_ADOPTION})
+AFTER_A_LOSS = frozenset({Category.DEAD_HOST, Category.NEWER_KEYS, Category.NO_WITNESS, Category.LOST_CLUSTER})
 
 ACCEPTED_BY_PURPOSE: Mapping[str, frozenset[str]] = {
     "change": ALWAYS_ACCEPTED,
@@ -40,15 +41,7 @@ ACCEPTED_BY_PURPOSE: Mapping[str, frozenset[str]] = {
     "adopt": ALWAYS_ACCEPTED | _adoption_findings.CATEGORIES | {Category.LOST_CLUSTER},
     "use": ALWAYS_ACCEPTED | {Category.ON_TRIAL, Category.NO_WITNESS, Category.SLICE, Category.LOST_CLUSTER},
     "report": frozenset(Category),
-    "restore": ALWAYS_ACCEPTED
-    | {
-        Category.ON_TRIAL,
-        Category.DEAD_HOST,
-        Category.OTHER_KIND,
-        Category.NEWER_KEYS,
-        Category.NO_WITNESS,
-        Category.LOST_CLUSTER,
-    },
+    "restore": ALWAYS_ACCEPTED | AFTER_A_LOSS | {Category.ON_TRIAL, Category.OTHER_KIND},
     "reset": frozenset(Category) - {Category.RUNNING_HOST, Category.SLICE, Category.HALF_ADOPTED, Category.ON_TRIAL},
 }
 """The findings that do not stop a run. restore stops etcd on all hosts of the inventory; reset has its own guards."""

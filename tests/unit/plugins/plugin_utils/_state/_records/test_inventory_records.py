@@ -2,7 +2,12 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _addresses
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import (
+    _addresses,
+    _expulsion,
+    _maintenance,
+    _replacement,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _inventory_records
 
@@ -22,3 +27,18 @@ def test_host_that_the_inventory_lacks_keeps_its_address_until_another_has_it(va
     inventory = Inventory({"masters": ["m1"]}, {"m1": variables}, {}, {}, found_addresses=FOUND)
     _inventory_records.record_addresses(inventory, directory=str(tmp_path))
     assert _addresses.parse(record.read_text()) == left
+
+
+@pytest.mark.parametrize("damaged", [_expulsion.FILE, _maintenance.FILE, _replacement.FILE])
+def test_damaged_record_is_a_problem_and_the_others_are_read(damaged, tmp_path):
+    (tmp_path / _addresses.FILE).write_text(_addresses.render(FOUND))
+    (tmp_path / damaged).write_text("a b c d e f g\n")
+    inventory, [problem] = _inventory_records.with_host_records(
+        Inventory({"masters": ["m1"]}, {"m1": {}}, {}, {}),
+        directory=str(tmp_path),
+        replaced={},
+        expelled=[],
+        addresses={},
+    )
+    assert damaged in problem.what
+    assert inventory.found_addresses == FOUND
