@@ -179,7 +179,7 @@ options:
       - Drains that run at the same time protect these pods only if they run on the same host.
     type: str
     choices:
-      wait: Waits until another pod is ready. If none is, evicts the pod, and names the workload in RV(downtime).
+      wait: Waits until another pod is ready. If none is, evicts the pod, and names the workload in RV(downtime). Fails if the others cannot pull its image.
       stop: Waits likewise. If no other pod is ready then, the drain fails.
       evict: Does not wait, like C(kubectl drain).
     default: wait

@@ -274,7 +274,16 @@ def _is_cordoned_by_run(node: KubernetesObject) -> bool:
 
 
 def _give_up(last: _LastReplica, reason: str) -> EvictionDecision:
-    if last.options.last_replica == STOP and not last.budgets:
+    if last.budgets or last.options.last_replica == EVICT:
+        return EvictionDecision(downtime=reason)
+    # Other downtime ends when the node returns. This one would last for as long as the registry fails.
+    if image := _replicas.find_unavailable_image(last.pod, last.others):
+        raise _node_plan.NodeError(
+            f"The drain has stopped before the last ready replica of {last.name}, because its other pods cannot pull "
+            f"the image {image}. Run again when the registry serves it. To accept the downtime, set "
+            "workers_drain_last_replica to evict (last_replica for the module)."
+        )
+    if last.options.last_replica == STOP:
         raise _node_plan.NodeError(
             f"The drain has stopped before the last ready replica of {last.name}, because {reason}. "
             "Remove the cause and run again. To accept the downtime, set workers_drain_last_replica to wait "

@@ -33,6 +33,9 @@ HASH_VALUE = re.compile(r"[a-z0-9]{1,63}")
 BROKEN_SECONDS = 600
 """A pod that has not become ready or terminated for so long is not about to. It is broken, or a standby."""
 
+PULL_FAILURES = ("ErrImagePull", "ImagePullBackOff", "RegistryUnavailable")
+"""The reasons with which kubelet lets a container wait for its image."""
+
 
 @dataclasses.dataclass(frozen=True)
 class Workload:
@@ -131,6 +134,27 @@ def is_unschedulable(pod: KubernetesObject) -> bool:
     # The scheduler nominates the node on which it preempts other pods.
     is_refused = _readiness.get_condition(pod, "PodScheduled").get("reason") == "Unschedulable"
     return is_refused and not pod["status"].get("nominatedNodeName")
+
+
+def find_unavailable_image(pod: KubernetesObject, others: Iterable[KubernetesObject]) -> str:
+    """Return an image of a pod that another replica fails to pull. Empty if there is none.
+
+    Other images do not count. After a rollout with a wrong tag, the replacement of an old pod still starts.
+    """
+    images = _map_images(pod).values()
+    for other in others:
+        status = other.get("status") or {}
+        for container in [*status.get("initContainerStatuses", ()), *status.get("containerStatuses", ())]:
+            reason = container.get("state", {}).get("waiting", {}).get("reason")
+            image = _map_images(other).get(container["name"], "")
+            if reason in PULL_FAILURES and image in images:
+                return image
+    return ""
+
+
+def _map_images(pod: KubernetesObject) -> dict[str, str]:
+    containers = [*pod["spec"].get("initContainers", ()), *pod["spec"].get("containers", ())]
+    return {container["name"]: container["image"] for container in containers}
 
 
 def count_replicas(workload: KubernetesObject) -> tuple[int, int]:

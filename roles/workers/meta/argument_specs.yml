@@ -111,6 +111,7 @@ argument_specs:
         description:
           - What a drain does with the last ready replica of an application that has several, and no PodDisruptionBudget.
           - V(wait) waits for another ready replica, for at most half of the timeout of the drain. If none comes, it evicts the pod with a warning.
+            If the other replicas cannot pull the image, it stops the run instead.
           - V(stop) waits likewise, but then stops the run. V(evict) does not wait.
         type: str
         choices: [wait, stop, evict]

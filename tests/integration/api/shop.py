@@ -36,6 +36,7 @@ class Shop:
     """A namespace with nodes of its own. Its pods need a second to start, and never get ready while `starts` is false.
 
     Attributes:
+        has_registry: if it is false, the pods that do not start report that their image cannot be pulled.
         uses_grace_period: the applications whose pods need all their grace period to terminate.
         volume_seconds: how long the provisioning of a volume takes. None if there is no provisioner.
     """
@@ -44,6 +45,7 @@ class Shop:
         self.cluster = cluster
         self.name = f"shop-{uuid.uuid4().hex[:8]}"
         self.starts = True
+        self.has_registry = True
         self.uses_grace_period: set[str] = set()
         self.volume_seconds: float | None = None
         self._pods = f"/api/v1/namespaces/{self.name}/pods"
@@ -185,6 +187,10 @@ class Shop:
             }
             if self._has_lasted("start", pod, START_SECONDS):
                 self.cluster.patch(f"{path}/status", {"status": status})
+        elif pod["spec"].get("nodeName") and pod["status"]["phase"] == "Pending" and not self.has_registry:
+            waiting = {"waiting": {"reason": "ImagePullBackOff"}}
+            containers = [{"name": container["name"], "state": waiting} for container in pod["spec"]["containers"]]
+            self.cluster.patch(f"{path}/status", {"status": {"containerStatuses": containers}})
 
     def _provision_volumes(self, seconds: float) -> None:
         for claim in self.cluster.api.get(f"/api/v1/namespaces/{self.name}/persistentvolumeclaims")["items"]:

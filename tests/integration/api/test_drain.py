@@ -117,6 +117,18 @@ def test_replacement_that_does_not_start(shop: Shop, last_replica: str) -> None:
         assert down == {"web"}
 
 
+def test_last_replica_stays_while_the_registry_is_down(shop: Shop) -> None:
+    node = shop.add_node("a")
+    shop.deploy("web", 2)
+    shop.add_node("b")
+    shop.starts = shop.has_registry = False
+    with shop.outages() as down:
+        result = shop.drain(node, wait_timeout=6, uncordon_on_failure=True)
+    assert f"Deployment {shop.name}/web, because its other pods cannot pull the image" in result["msg"]
+    assert (down, is_cordoned(shop, node)) == (set(), False)
+    assert set(shop.by_name(shop.drain(node, last_replica="evict"))) == {"web"}
+
+
 def test_surge_is_undone_or_finished_after_a_kill(shop: Shop) -> None:
     node = shop.add_node("a")
     shop.deploy("web", 1)

@@ -208,3 +208,21 @@ def test_prediction_for_two_replicas_on_one_node(node_spec: Any, pod_spec: Any, 
     application = _downtime.Application({"spec": {"replicas": 2}}, ready=[pod(spec=pod_spec)] * 2)
     batch = {"w1": {"drained": True, "last_replica": "wait", "surge": False, **options}}
     assert bool(_downtime.predict(application, batch, nodes=[other], now=NOW)) == is_down
+
+
+@pytest.mark.parametrize(
+    ("kind", "image", "reason", "expected"),
+    [
+        pytest.param("container", "web:1", "ImagePullBackOff", "web:1", id="between two pulls"),
+        pytest.param("initContainer", "web:1", "ErrImagePull", "web:1", id="init container"),
+        pytest.param("container", "web:wrong", "ImagePullBackOff", "", id="rollout with another image"),
+        pytest.param("container", "web:1", "CrashLoopBackOff", "", id="crash"),
+    ],
+)
+def test_image_of_the_ready_pod_that_another_cannot_pull(kind: str, image: str, reason: str, expected: str) -> None:
+    ready = pod(spec={"containers": [{"name": "web", "image": "web:1"}]})
+    other = pod(
+        spec={f"{kind}s": [{"name": "web", "image": image}]},
+        status={f"{kind}Statuses": [{"name": "web", "state": {"waiting": {"reason": reason}}}]},
+    )
+    assert _replicas.find_unavailable_image(ready, [pod(), other]) == expected
