@@ -209,7 +209,14 @@ class Inventory:
 
     def get_setting(self, name: str) -> Any:
         """Return the value of a cluster-wide variable. If the hosts differ, return the most common value."""
-        hosts_by_value = self.values(name)
-        if not hosts_by_value:
+        if not self.hosts:
             return self.defaults[name]
-        return json.loads(max(hosts_by_value, key=lambda value: len(hosts_by_value[value])))
+        if name not in self._settings_as_json:
+            hosts_by_value = self.values(name)
+            self._settings_as_json[name] = max(hosts_by_value, key=lambda value: len(hosts_by_value[value]))
+        return json.loads(self._settings_as_json[name])
+
+    @functools.cached_property
+    def _settings_as_json(self) -> dict[str, str]:
+        """The results of L(get_setting). Rules ask for a setting once for each host, and each answer reads all hosts."""
+        return {}

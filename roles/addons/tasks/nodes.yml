@@ -8,7 +8,7 @@
         pki_passphrase: "{{ addons_pki_passphrase }}"
         nodes: "{{ __addons_nodes }}"
         # A preview leaves out no worker that is NotReady, because the run may still repair it.
-        wait_ready: "{{ __addons_nodes | map(attribute='name') if __addons_waits and __cluster_phase is not defined else [] }}"
+        wait_ready: "{{ __addons_node_names if __addons_waits and __cluster_phase is not defined else [] }}"
         wait_timeout: "{{ addons_ready_timeout }}"
       # The certificate of this task may change every node, so no worker gets it.
       delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"

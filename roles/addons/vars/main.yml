@@ -10,6 +10,7 @@ __addons_headlamp_image: >-
 
 # The nodes of this run, with the labels that a kubelet may not set itself, such as node-role.kubernetes.io/control-plane.
 __addons_nodes: "{{ __addons_hosts | map('extract', cluster_topology.hosts) | map('quorate.kubernetes.node_object') }}"
+__addons_node_names: "{{ __addons_hosts | map('extract', cluster_topology.hosts, 'name') }}"
 __addons_hosts: "{{ lookup('quorate.kubernetes.plan', 'run.nodes') if __cluster_step is defined else ansible_play_hosts }}"
 
 # With a CNI of the user, await_network.yml waits.

@@ -608,3 +608,20 @@ def test_only_nodes_that_filter_vxlan_need_nftables_for_it(settings: dict[str, A
     hosts = fact({"masters": ["m1"], "workers": ["w1"], "etcd": ["e1"]}, **settings)["hosts"]
     assert [name for name, host in hosts.items() if "vxlan_filter" in host["kinds"]] == filtering
     assert [name for name, host in hosts.items() if host["expects"]["abilities"].get("pod_firewall")] == filtering
+
+
+def test_reads_of_variables_grow_with_the_hosts_and_not_with_their_square(monkeypatch: pytest.MonkeyPatch) -> None:
+    reads = []
+    get_variable = Inventory.get_variable
+
+    def record(*arguments: Any) -> Any:
+        reads.append(arguments)
+        return get_variable(*arguments)
+
+    def count_reads(workers: int) -> int:
+        reads.clear()
+        _topology.build_topology(inventory({"masters": ["m1"], "workers": [f"w{number}" for number in range(workers)]}))
+        return len(reads)
+
+    monkeypatch.setattr(Inventory, "get_variable", record)
+    assert count_reads(200) <= 10 * count_reads(20)
