@@ -20,7 +20,7 @@ class ActionModule(_api.ApiAction):
     ERRORS = (_authority.AuthorityError,)
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = {**self.get_host_arguments(), "identity": self.identity(task_vars)}
+        arguments = self.build_arguments(task_vars)
         result = self.poll(
             arguments,
             task_vars=task_vars,

@@ -79,5 +79,5 @@ class ActionModule(_api.ApiAction):
         return [{name: {**settings.describe(name), "drained": True} for name in batch} for batch in batches]
 
     def _run(self, task_vars: dict[str, Any], *, timeout: float, **options: Any) -> dict[str, Any]:
-        arguments = {**self.get_host_arguments(), **options, "identity": self.identity(task_vars)}
+        arguments = {**self.build_arguments(task_vars), **options}
         return self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=lambda _earlier, latest: latest)

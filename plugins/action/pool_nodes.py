@@ -30,7 +30,7 @@ class ActionModule(_api.ApiAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            arguments = {**self.get_host_arguments(), "identity": self.identity(task_vars)}
+            arguments = self.build_arguments(task_vars)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
         result = self.poll(

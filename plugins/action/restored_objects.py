@@ -113,7 +113,7 @@ class ActionModule(_api.ApiAction):
         self, batch: Sequence[tuple[_steps.Step, str]], *, progress: Progress, timeout: int, task_vars: dict[str, Any]
     ) -> None:
         """Have the master take a batch of steps, each of which comes with its JSON."""
-        arguments = {**self._build_arguments(task_vars), "steps": "\n".join(line for _step, line in batch)}
+        arguments = {**self.build_arguments(task_vars), "steps": "\n".join(line for _step, line in batch)}
         answer = self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=_merge_answers, carries=["first"])
         done = answer.get("done")
         taken = batch[: done if isinstance(done, int) else 0]
@@ -153,7 +153,7 @@ class ActionModule(_api.ApiAction):
         """Have the master read the first of some objects. It decides how many fit into its answer."""
         mask = secrets.token_hex(32)
         lines = "\n".join(map(json.dumps, references[:MAX_REFERENCES]))
-        arguments = {**self._build_arguments(task_vars), "lists": lists, "mask": mask, "references": lines}
+        arguments = {**self.build_arguments(task_vars), "lists": lists, "mask": mask, "references": lines}
         result = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
         if result.get("failed"):
             raise RestoreError(str(result.get("msg")))
@@ -161,9 +161,6 @@ class ActionModule(_api.ApiAction):
         if not answer["objects"]:
             raise RestoreError("The master has read no object.")
         return answer
-
-    def _build_arguments(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        return {**self.get_host_arguments(), "identity": self.identity(task_vars)}
 
     def _format_problems(self, problems: Sequence[str], directory: Path) -> str:
         lines = ["Nothing was changed, because the objects cannot be restored now:"]

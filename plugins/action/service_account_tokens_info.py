@@ -17,8 +17,8 @@ from ..plugin_utils._action import _api
 class ActionModule(_api.InfoAction):
     """Run the module with a client certificate."""
 
-    def arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        arguments = dict(super().arguments(task_vars))
+    def build_arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        arguments = super().build_arguments(task_vars)
         if not arguments.get("key_id"):
             arguments["key_id"] = self.store(task_vars).read_service_account_key_id()
         return arguments

@@ -74,8 +74,7 @@ class ActionModule(_api.ApiAction):
         master = str(self._task.delegate_to or task_vars["inventory_hostname"])
         topology = _cluster_topology.get_topology(task_vars)
         arguments = {
-            **self.get_host_arguments(),
-            "identity": self.identity(task_vars),
+            **self.build_arguments(task_vars),
             **build_cluster_arguments(topology, master=master, hosts=task_vars["ansible_play_hosts_all"]),
         }
         if canary := arguments.get("canary"):

@@ -72,7 +72,7 @@ from ..module_utils import _mask, _module
 from ..module_utils._host import _polling
 from ..module_utils._kubernetes import _client
 from ..module_utils._objects import _apply, _observe
-from ..module_utils._objects._model import RestoreError, describe, get_volume_name
+from ..module_utils._objects._model import RestoreError, describe_unbound
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
@@ -120,8 +120,8 @@ class Batch:
                 manifest = step["manifest"]
                 if step["verb"] != "await":
                     self._restorer.take(step)
-                elif self._restorer.is_unbound(manifest):
-                    return [f"{describe(manifest)} is not bound to {get_volume_name(manifest)}"]
+                elif unbound := describe_unbound(manifest, self._restorer.read(manifest)):
+                    return [unbound]
                 self._has_changed |= step["verb"] not in ("await", "verify")
                 self._done += 1
         except _client.KubernetesError as error:

@@ -15,7 +15,6 @@ from ._model import (
     RestoreError,
     describe,
     get_type,
-    get_volume_name,
     is_empty_default_account,
     list_owners,
 )
@@ -56,10 +55,9 @@ class Restorer:
             self.warnings += [_object_text.redact_secret_values(text, manifest) for text in self._client.warnings]
             self._client.warnings.clear()
 
-    def is_unbound(self, claim: Manifest) -> bool:
-        """Whether a PVC names its former volume, and is not bound to it yet."""
-        live = self._client.get(self._locate(claim))
-        return bool(live and get_volume_name(live) == get_volume_name(claim) and live["status"].get("phase") != "Bound")
+    def read(self, manifest: Manifest) -> Manifest | None:
+        """Return an object as the cluster has it now."""
+        return self._client.get(self._locate(manifest))
 
     def _reserve(self, volume: Manifest, claim: str) -> None:
         """Point a volume to a claim by its name alone. So it is never free for other claims."""
@@ -76,7 +74,7 @@ class Restorer:
         try:
             self._client.request("POST", collection, query={"fieldManager": manager}, body=body)
         except _client.KubernetesError as error:
-            live = self._client.get(self._locate(manifest)) if error.status == CONFLICT else None
+            live = self.read(manifest) if error.status == CONFLICT else None
             if live is None or not is_empty_default_account(live):
                 raise
             # Kubernetes was faster. Pods would lack the imagePullSecrets of the former account.
@@ -87,7 +85,7 @@ class Restorer:
         owners = self._resolve_owners(manifest)
         for attempt in range(1, MAX_ATTEMPTS + 1):
             try:
-                live = self._client.get(self._locate(manifest))
+                live = self.read(manifest)
                 if live is None:
                     return  # The last step finds that it is missing.
                 all_owners = merge_owners(live, owners)

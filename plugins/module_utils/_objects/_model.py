@@ -95,6 +95,14 @@ def get_volume_name(manifest: Manifest) -> str:
     return str(manifest.get("spec", {}).get("volumeName", ""))
 
 
+def describe_unbound(claim: Manifest, live: Manifest | None) -> str:
+    """Describe a PVC that names its former volume, and is not bound to it yet. The text is empty for all others."""
+    volume = get_volume_name(claim)
+    if volume and live and get_volume_name(live) == volume and live["status"].get("phase") != "Bound":
+        return f"{describe(claim)} is not bound to {volume}"
+    return ""
+
+
 def is_unfinished(live: Manifest) -> bool:
     return any(entry.get("manager") == MANAGER for entry in live["metadata"].get("managedFields", []))
 

@@ -124,6 +124,10 @@ class ApiAction(_host_action.HostAction):
         private_names = ("pki_directory", "pki_passphrase")
         return {name: value for name, value in self._task.args.items() if name not in private_names}
 
+    def build_arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the arguments that the module gets on the host, with a new client certificate."""
+        return {**self.get_host_arguments(), "identity": self.identity(task_vars)}
+
     def poll(
         self,
         arguments: Mapping[str, Any],
@@ -184,14 +188,10 @@ class InfoAction(ApiAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            arguments = self.arguments(task_vars)
+            arguments = self.build_arguments(task_vars)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
         return self.poll(arguments, task_vars=task_vars, timeout=0, merge=merge_wait_status)
-
-    def arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
-        """Build the arguments that the module gets on the host."""
-        return {**self.get_host_arguments(), "identity": self.identity(task_vars)}
 
 
 def merge_wait_status(first: Result, latest: Result) -> Result:

@@ -33,7 +33,7 @@ class WaitingAction(_api.ApiAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         try:
-            arguments = {"since": int(time.time()), **self.get_host_arguments(), "identity": self.identity(task_vars)}
+            arguments = {"since": int(time.time()), **self.build_arguments(task_vars)}
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
         timeout = float(arguments.get("wait_timeout", self.SECONDS))

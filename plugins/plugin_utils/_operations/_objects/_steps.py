@@ -13,6 +13,7 @@ from ....module_utils._objects._model import (
     MANAGER,
     Manifest,
     describe,
+    describe_unbound,
     get_key,
     get_owner_key,
     get_type,
@@ -57,10 +58,8 @@ def list_references(manifests: Sequence[Manifest]) -> list[Manifest]:
 def list_unbound_claims(manifests: Sequence[Manifest], state: _plan.ClusterState) -> Iterator[str]:
     """Describe each PVC that names its former volume, and is not bound to it yet."""
     for manifest in manifests:
-        volume = get_volume_name(manifest)
-        live = state.objects.get(get_key(manifest))
-        if volume and live and get_volume_name(live) == volume and live["status"].get("phase") != "Bound":
-            yield f"{describe(manifest)} is not bound to {volume}"
+        if unbound := describe_unbound(manifest, state.objects.get(get_key(manifest))):
+            yield unbound
 
 
 def build_steps(plan: _plan.Plan, manifests: Sequence[Manifest]) -> Iterator[Step]:
