@@ -12,7 +12,6 @@ from typing import Any, ClassVar
 
 from ..module_utils import _diff
 from ..plugin_utils._action import _base
-from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._define import _bans
 from ..plugin_utils._settings import _record
@@ -29,7 +28,7 @@ NOT_STORED = (
 class ActionModule(_base.LocalAction):
     """Store in the cluster that a user has got a kubeconfig or has lost all, or list the users."""
 
-    ERRORS = (_local.LocalError, _record.RecordError, _authority.AuthorityError)
+    ERRORS = (_record.RecordError, _authority.AuthorityError)
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "groups": {"type": "list", "elements": "str", "default": []},
         "last_day": {"type": "str", "default": ""},

@@ -19,7 +19,6 @@ from ..module_utils._host_observation import Addons
 from ..module_utils._kubernetes._manifests_plan import ObjectIdentity, identify
 from ..module_utils._problem import show_hosts
 from ..plugin_utils._action import _arguments, _base
-from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._run_files import _journal, _new_hosts
 from ..plugin_utils._observe._preflight import _network_policies
@@ -85,7 +84,7 @@ def _refuse_unenforced_policies(wanted: _wanted.WantedAddons, task_vars: Mapping
 class ActionModule(_base.Action):
     """Remove what has left the inventory, and apply the rest."""
 
-    ERRORS = (ArtifactError, _authority.AuthorityError, _local.LocalError)
+    ERRORS = (ArtifactError, _authority.AuthorityError)
     PLACE = _journal.CLUSTER
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -13,7 +13,6 @@ from ..module_utils import _diff
 from ..module_utils._host_observation import Observation
 from ..module_utils._pki import _model
 from ..plugin_utils._action import _base
-from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._facts._cluster_topology import Pool
 from ..plugin_utils._common._formats import _x509
@@ -51,7 +50,7 @@ class ActionModule(_base.LocalAction):
     """Create missing CAs. Fail if hosts have certificates of a missing one."""
 
     ARGUMENT_SPEC = ARGUMENT_SPEC
-    ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError, _record.RecordError)
+    ERRORS = (_authority.AuthorityError, _x509.X509Error, _record.RecordError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])

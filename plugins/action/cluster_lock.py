@@ -20,7 +20,7 @@ from ..module_utils._host._files import try_lock
 from ..module_utils._host._host import wait_until
 from ..module_utils._timestamp import format_timestamp
 from ..plugin_utils._action import _arguments, _base, _contact, _host_action
-from ..plugin_utils._common import _ansible, _local
+from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._plan._run import _run_plan
 from ..plugin_utils._settings._hosts import _maintenance
@@ -53,8 +53,6 @@ RELEASE_SECONDS = 10
 
 class ActionModule(_host_action.HostAction):
     """Take, check or release the run lock. A task that loops over hosts can stop when the result has C(enough)."""
-
-    ERRORS = (_local.LocalError,)
 
     checks_root = True
 

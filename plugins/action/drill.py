@@ -16,6 +16,7 @@ from typing import Any
 from ..module_utils._etcd import _drill_plan
 from ..module_utils._problem import format_count, to_one_line
 from ..plugin_utils._action import _arguments, _host_action
+from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._run_files import _run_folder
 from ..plugin_utils._operations._backup import _backups, _keys, _preparation, _progress, _snapshot, _snapshot_files
@@ -46,6 +47,16 @@ PART_BYTES = 32 << 20
 class ActionModule(_host_action.HostAction):
     """Check a backup on the control node, and then have the host restore its snapshot."""
 
+    ERRORS = (
+        DrillError,
+        _snapshot.SnapshotError,
+        _snapshot_files.SnapshotError,
+        _authority.AuthorityError,
+        _client.StorageError,
+        _local.LocalError,
+        OSError,
+    )
+
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         result: dict[str, Any] = {"changed": False}
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
@@ -64,7 +75,7 @@ class ActionModule(_host_action.HostAction):
                     path, source=source, preparer=preparer, scratch=Path(scratch), task_vars=task_vars
                 )
                 result.update(outcome)
-        except (DrillError, _snapshot.SnapshotError, _authority.AuthorityError, _client.StorageError, OSError) as error:
+        except self.ERRORS as error:
             subject = f" of {result['snapshot']} from {result['source']}" if "snapshot" in result else ""
             return {**result, "failed": True, "msg": f"The drill{subject} has failed. {error}"}
         return result
@@ -206,7 +217,8 @@ def find_snapshot(backups: _backups.BackupLocations, name: str, *, scratch: Path
     latest = _snapshots.find_latest(store.list_snapshots())
     if latest is None:
         raise DrillError(f"There is no snapshot in {store.storage.path}. Run backup.")
-    store.download(latest, scratch / latest.base_name)
+    with _snapshot_files.limit_to_free_space(str(scratch)):
+        store.download(latest, scratch / latest.base_name)
     return scratch / latest.base_name, store.storage.path
 
 

@@ -36,7 +36,7 @@ class ActionModule(_base.LocalAction):
         "snapshot_directory": {"type": "path"},
         "state": {"type": "str", "choices": ["chosen", "saved", "compared"], "required": True},
     }
-    ERRORS = (_client.StorageError, _snapshot.SnapshotError, _snapshot_files.SnapshotError, _local.LocalError, OSError)
+    ERRORS = (_client.StorageError, _snapshot.SnapshotError, _snapshot_files.SnapshotError, OSError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology = _cluster_topology.get_topology(task_vars)

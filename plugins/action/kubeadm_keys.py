@@ -10,7 +10,6 @@ from typing import Any
 
 from ..module_utils import _diff
 from ..plugin_utils._action import _arguments
-from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._formats import _x509
 from ..plugin_utils._common._run_files import _journal
@@ -28,7 +27,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
 class ActionModule(_reading.KubeadmInfoAction):
     """Import all keys, or none."""
 
-    ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError, OSError)
+    ERRORS = (_authority.AuthorityError, _x509.X509Error, OSError)
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         return self.read_host({"private": True}, task_vars)

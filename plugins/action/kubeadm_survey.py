@@ -14,7 +14,7 @@ from ..module_utils import _diff
 from ..module_utils._adoption._model import ENCRYPTION_SETTING
 from ..module_utils._problem import Problem
 from ..plugin_utils._action import _base
-from ..plugin_utils._common import _ansible, _local
+from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._operations._adoption._survey import (
     _comparison,
@@ -42,7 +42,7 @@ class ActionModule(_base.LocalAction):
         "directory": {"type": "path", "default": ""},
         "state": {"type": "str", "choices": ["written", "compared"], "default": "written"},
     }
-    ERRORS = (_local.LocalError, _value_reader.VariableError, OSError)
+    ERRORS = (_value_reader.VariableError, OSError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         hostvars = task_vars["hostvars"]

@@ -11,7 +11,6 @@ from typing import Any, ClassVar
 
 from ..module_utils import _diff
 from ..plugin_utils._action import _base
-from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._settings import _record
 from ..plugin_utils._settings._hosts import _expulsion, _maintenance
@@ -21,7 +20,7 @@ from ..plugin_utils._state._records import _files, _inventory_records
 class ActionModule(_base.LocalAction):
     """Change the record of the hosts that are out for maintenance, and store it in the cluster."""
 
-    ERRORS = (_local.LocalError, _record.RecordError)
+    ERRORS = (_record.RecordError,)
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "hosts": {"type": "list", "elements": "str", "required": True},
         "state": {"type": "str", "choices": ["present", "absent"], "required": True},

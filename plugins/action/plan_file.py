@@ -174,7 +174,7 @@ class ActionModule(_base.LocalAction):
     """Write the plan of the preview, or compare it with an approved one."""
 
     BYPASS_HOST_LOOP = True
-    ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError)
+    ERRORS = (_authority.AuthorityError, _x509.X509Error)
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "pki_directory": {"type": "path", "required": True},
         "pki_passphrase": {"type": "str", "default": "", "no_log": True},

@@ -12,7 +12,7 @@ from typing import Any
 from ..module_utils import _diff
 from ..module_utils._problem import show_hosts
 from ..plugin_utils._action import _base
-from ..plugin_utils._common import _ansible, _local
+from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._formats import _x509
 from ..plugin_utils._common._run_files import _journal
@@ -40,7 +40,7 @@ class ActionModule(_base.LocalAction):
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC = ARGUMENT_SPEC
-    ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError, OSError)
+    ERRORS = (_authority.AuthorityError, _x509.X509Error, OSError)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         store = _authority.AuthorityStore(arguments["pki_directory"], arguments["passphrase"])

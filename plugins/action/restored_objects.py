@@ -17,7 +17,6 @@ from ..module_utils._objects._model import Manifest, RestoreError, describe, get
 from ..module_utils._problem import MAX_SHOWN_PROBLEMS, strip_unprintable
 from ..modules.restored_objects import ARGUMENT_SPEC
 from ..plugin_utils._action import _api, _arguments
-from ..plugin_utils._common import _local
 from ..plugin_utils._common._run_files import _journal
 from ..plugin_utils._operations._objects import _batches, _directory, _plan, _steps
 from ..plugin_utils._state._pki import _authority
@@ -44,7 +43,7 @@ class ConflictError(RestoreError):
 class ActionModule(_api.ApiAction):
     """Plan on the control node, and send the steps in batches. The checksum covers exactly what is sent."""
 
-    ERRORS = (RestoreError, _authority.AuthorityError, _local.LocalError, OSError)
+    ERRORS = (RestoreError, _authority.AuthorityError, OSError)
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         options = _arguments.validate(self, ARGUMENT_SPEC)

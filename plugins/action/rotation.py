@@ -14,7 +14,6 @@ from ..module_utils._host_observation import Observation
 from ..module_utils._pki import _model
 from ..module_utils._problem import show_hosts
 from ..plugin_utils._action import _base
-from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._formats import _x509
 from ..plugin_utils._state._pki import (
@@ -72,7 +71,7 @@ class ActionModule(_base.LocalAction):
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC = ARGUMENT_SPEC
-    ERRORS = (_authority.AuthorityError, _x509.X509Error, _local.LocalError)
+    ERRORS = (_authority.AuthorityError, _x509.X509Error)
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         topology = _cluster_topology.get_topology(task_vars)

@@ -18,7 +18,6 @@ from ..module_utils._artifacts._plan import ArtifactError
 from ..module_utils._objects._model import Manifest, RestoreError
 from ..module_utils._problem import strip_unprintable, to_one_line
 from ..plugin_utils._action import _arguments, _host_action
-from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._formats import _unit_arguments, _x509
 from ..plugin_utils._common._run_files import _run_folder
@@ -56,7 +55,6 @@ class ActionModule(_host_action.HostAction):
         _expressions.ExpressionError,
         _snapshot.SnapshotError,
         _client.StorageError,
-        _local.LocalError,
         OSError,
     )
 

@@ -55,8 +55,6 @@ WARNINGS_BY_PURPOSE: Mapping[str, tuple[Collection[Category], str]] = {
 class ActionModule(_host_action.HostAction):
     """Validate the checkout against the cluster. The task loops over hosts until the result has C(enough)."""
 
-    ERRORS = (_local.LocalError,)
-
     checks_root = True
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -164,7 +164,7 @@ class ExpelledNodes:
             uid = node["metadata"]["uid"]
             if name in self._names:
                 to_delete[f"delete the Node {name}"] = (_client.NODES.path(name=name), uid)
-        for request in self._client.list_objects(_client.SIGNING_REQUESTS.path()):
+        for request in _client.iterate_objects(self._client, _client.SIGNING_REQUESTS.path()):
             name = request["metadata"]["name"]
             uid = request["metadata"]["uid"]
             if request["spec"].get("username") in self._users:

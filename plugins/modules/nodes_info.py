@@ -123,7 +123,7 @@ def read_volumes(params: dict[str, Any], nodes: list[dict[str, Any]]) -> dict[st
     """List the local volumes. Neither retry nor fail: that would hold up the expulsion of a compromised host."""
     client = _client.Client(params["server"], context=_client.build_module_context(params), timeout=10, retry_seconds=0)
     try:
-        return {"volumes": _volumes.group_by_node(client.list_objects(_volumes.VOLUMES.path()), nodes)}
+        return {"volumes": _volumes.group_by_node(_client.iterate_objects(client, _volumes.VOLUMES.path()), nodes)}
     except _client.KubernetesError as error:
         return {"problem": str(error)}
 

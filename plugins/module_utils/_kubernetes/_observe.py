@@ -67,10 +67,10 @@ def read_object_digests(server: str | None) -> dict[str, str | None] | None:
 def list_network_policies(server: str) -> list[str] | None:
     """Return all NetworkPolicies, as NAMESPACE/NAME. None if no API server responds."""
     try:
-        items = connect_as_controller(server).list_objects(_client.NETWORK_POLICIES.path())
+        policies = _client.iterate_objects(connect_as_controller(server), _client.NETWORK_POLICIES.path())
+        return [f"{policy['metadata']['namespace']}/{policy['metadata']['name']}" for policy in policies]
     except (_host.HostError, _client.KubernetesError):
         return None
-    return [f"{policy['metadata']['namespace']}/{policy['metadata']['name']}" for policy in items]
 
 
 def read_node_addresses(

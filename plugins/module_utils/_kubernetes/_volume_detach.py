@@ -78,7 +78,8 @@ class _AttachmentWatcher:
     def _list_leaving(self) -> list[KubernetesObject]:
         """Return the attachments of the nodes, without those of pods that stay, such as the pods of DaemonSets."""
         names = {node.name for node in self._nodes.wanted}
-        listed = self._client.list_objects(ATTACHMENTS.path())
+        everywhere = _client.iterate_objects(self._client, ATTACHMENTS.path())
+        listed = [attachment for attachment in everywhere if attachment["spec"]["nodeName"] in names]
         leaving: list[KubernetesObject] = []
         for name in sorted(names):
             attachments = [attachment for attachment in listed if attachment["spec"]["nodeName"] == name]

@@ -115,7 +115,7 @@ class SmokeTestClient:
         Returns the namespace of each.
         """
         namespaces = {}
-        for volume in self._client.list_objects(VOLUMES.path()):
+        for volume in _client.iterate_objects(self._client, VOLUMES.path()):
             name = volume["metadata"]["name"]
             claim = volume["spec"].get("claimRef") or {}
             if not _objects.is_own_claim(claim):

@@ -15,7 +15,7 @@ from typing import Any, ClassVar
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from .._common import _ansible
+from .._common import _ansible, _local
 from .._common._facts import _cluster_topology, _observation
 from .._common._run_files import _journal, _new_hosts
 from . import _arguments, _contact, _short_diff
@@ -23,12 +23,23 @@ from . import _arguments, _contact, _short_diff
 MAX_DETAILS = 100
 """A host may return a plan of any length."""
 
-NOTHING_CHANGED = "Nothing was changed"
-"""Errors say this of their own step. Only the journal knows whether it is true of the run."""
+NOTHING_CHANGED = {
+    "Nothing was changed": "This step has changed nothing",
+    "nothing was changed": "this step has changed nothing",
+}
+"""Errors say this of their own step. It is reworded if the journal shows that it is not true of the run."""
 
 
 class Refused(Exception):
     """The run must stop. The message says why, and what to do."""
+
+
+def _match_journal(message: str) -> str:
+    """Let an error say that nothing was changed only if that is true of the whole run."""
+    for claim, narrower_claim in NOTHING_CHANGED.items():
+        if claim in message and _journal.has_changed_cluster():
+            message = message.replace(claim, narrower_claim)
+    return message
 
 
 class Action(ActionBase):
@@ -37,7 +48,7 @@ class Action(ActionBase):
     An action describes its changes with C(self.notes.add), in check mode and in a real run alike.
 
     Attributes:
-        ERRORS: exceptions whose message is that of the failed task, besides L(Refused).
+        ERRORS: exceptions whose message is that of the failed task, besides L(Refused) and LocalError.
         PLACE: where a change is that the action has not described. None for the host of the task.
     """
 
@@ -70,7 +81,7 @@ class Action(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.notes = _journal.Notes(self._describe_task(phase, task_vars), run=_observation.get_run_id(task_vars))
 
-        expected_errors: tuple[type[Exception], ...] = (Refused, *self.ERRORS)
+        expected_errors: tuple[type[Exception], ...] = (Refused, _local.LocalError, *self.ERRORS)
         try:
             result.update(self.perform(task_vars))
         except expected_errors as error:
@@ -79,10 +90,10 @@ class Action(ActionBase):
             self._write_journal({"failed": True}, task_vars)
             raise
         self._write_journal(result, task_vars)
-        if result.get("failed") and NOTHING_CHANGED in str(result.get("msg")) and _journal.has_changed_cluster():
-            result["msg"] = str(result["msg"]).replace(NOTHING_CHANGED, "This step has changed nothing")
-        if result.get("failed") and result.get("msg") and not self._requires_connection:
-            result["msg"] = _contact.add_report(str(result["msg"]))
+        if result.get("failed") and result.get("msg"):
+            result["msg"] = _match_journal(str(result["msg"]))
+            if not self._requires_connection:
+                result["msg"] = _contact.add_report(result["msg"])
 
         if self.notes.only_compares:
             # A run that refuses its plan must not report changes that it has not made.

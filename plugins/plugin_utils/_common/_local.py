@@ -30,15 +30,20 @@ class LocalError(Exception):
     """A file on the control node could not be read or written."""
 
 
+def read_limited(path: str | os.PathLike[str], *, limit: int = MAX_FILE_BYTES) -> bytes:
+    """Read a file of the user, and refuse one that is too large. The caller handles OSError."""
+    with open(path, "rb") as file:
+        if os.fstat(file.fileno()).st_size > limit:
+            raise LocalError(
+                f"{path} is larger than {limit >> 20} MiB, so it is not a file of the cluster. Move it away."
+            )
+        return file.read()
+
+
 def read(path: str) -> Optional[bytes]:
     """Read a key, a record or an archive of keys. Return None if it does not exist."""
     try:
-        with open(path, "rb") as file:
-            if os.fstat(file.fileno()).st_size > MAX_FILE_BYTES:
-                raise LocalError(
-                    f"{path} is larger than {MAX_FILE_BYTES >> 20} MiB, so it is not a file of the cluster."
-                )
-            return file.read()
+        return read_limited(path)
     except FileNotFoundError:
         return None
     except OSError as error:

@@ -14,7 +14,7 @@ import shutil
 import subprocess
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
@@ -76,6 +76,8 @@ class Cluster:
         """The checkout whose playbooks run."""
         self.watch: Callable[[str, str, dict, dict], None] | None = None
         """Gets host, module, arguments and answer after each call."""
+        self.prefix: Sequence[str] = ()
+        """A command that starts Ansible, such as prlimit."""
         for minor in MINORS:
             for package, entry in _component_table.build_artifact_table().items():
                 architecture = "any" if entry.get("control_node") else "amd64"
@@ -189,7 +191,9 @@ class Cluster:
 
     def _run(self, program: str, *arguments: str, kill_after: tuple[str, int] | None = None) -> Run:
         command = [sys.executable, "-m", "ansible", program, "-i", self._write_inventory(self.inventory), *arguments]
-        return self._execute(command, {"ANSIBLE_CONFIG": str(self.collection / "ansible.cfg")}, kill_after)
+        return self._execute(
+            [*self.prefix, *command], {"ANSIBLE_CONFIG": str(self.collection / "ansible.cfg")}, kill_after
+        )
 
     def _execute(self, command: list, settings: dict[str, str], kill_after: tuple[str, int] | None = None) -> Run:
         environment = {

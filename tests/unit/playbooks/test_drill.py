@@ -6,6 +6,7 @@ import json
 
 import pytest
 
+from tests import limits
 from tests.bench.played.cluster import Cluster
 
 pytestmark = pytest.mark.long
@@ -62,3 +63,21 @@ def test_failure_after_a_pass_is_a_warning_until_the_next_pass(cluster):
     moved.rename(archive)
     cluster.playbook("drill").ok()
     assert status(cluster) == (snapshot.name, [])
+
+
+def test_huge_archive_fails_the_drill_and_is_passed_over_by_backup(cluster):
+    [archive] = (cluster.inventory / "snapshots").glob("*.pki.vault")
+    limits.write_huge_file(archive)
+    cluster.prefix = limits.CAPPED
+    run = cluster.playbook("drill")
+    assert (run.code, f"has failed. {archive} is larger than 64 MiB" in run.output) == (2, True), run.output
+    cluster.playbook("backup").ok()
+    cluster.playbook("drill").ok()
+
+
+@pytest.mark.parametrize(("name", "playbook"), [("pki/notes", "backup"), ("artifacts.lock.txt", "site")])
+def test_huge_file_beside_the_inventory_is_refused_by_its_name(cluster, name, playbook):
+    limits.write_huge_file(cluster.inventory / name)
+    cluster.prefix = limits.CAPPED
+    run = cluster.playbook(playbook)
+    assert (run.code, f"{name} is larger than 64 MiB" in run.output) == (2, True), run.output

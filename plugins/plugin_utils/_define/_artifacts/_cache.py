@@ -262,7 +262,6 @@ class ChecksumFile:
 
     def _read_text(self) -> str:
         try:
-            with open(self.path, "rb") as file:
-                return _local.decode_text(file.read())
+            return _local.decode_text(_local.read_limited(self.path))
         except FileNotFoundError:
             return ""

@@ -19,6 +19,7 @@ from pathlib import Path
 
 import yaml
 
+from ..._common import _local
 from ..._common._run_files import _journal
 from ._row import ChartError
 
@@ -37,19 +38,19 @@ class ChartContent:
         """The content of each file, by its path in the chart."""
         root = Path(self.path)
         if not root.is_dir():
-            return self._unpack(root.read_bytes())
+            return self._unpack(_read(root))
         ignore_file = root / ".helmignore"
         rules = []
         if ignore_file.is_file():
             rules = [line.strip() for line in ignore_file.read_text("utf-8", "replace").splitlines()]
-        return {name: (root / name).read_bytes() for name in _walk_files(root, "", rules)}
+        return {name: _read(root / name) for name in _walk_files(root, "", rules)}
 
     @functools.cached_property
     def digest(self) -> str:
         """The digest of the archive, or of the files in the directory. It is the same in each checkout."""
         if os.path.isdir(self.path):
             return _journal.digest({name: hashlib.sha256(content).hexdigest() for name, content in self.files.items()})
-        return hashlib.sha256(Path(self.path).read_bytes()).hexdigest()
+        return hashlib.sha256(_read(Path(self.path))).hexdigest()
 
     @functools.cached_property
     def text(self) -> str:
@@ -109,6 +110,10 @@ class ChartContent:
         except (tarfile.TarError, EOFError, OSError, zlib.error) as error:
             raise ChartError(f"{self.path} is not a chart archive: {error}. Make one with 'helm package'.") from None
         return files
+
+
+def _read(path: Path) -> bytes:
+    return _local.read_limited(path, limit=MAX_CHART_BYTES)
 
 
 def is_ignored(name: str, rules: Sequence[str], *, is_directory: bool) -> bool:

@@ -19,8 +19,10 @@ from typing import Any
 import yaml
 
 from ....module_utils import _redaction
+from ..._common import _local
 from ..._settings._manifests import _documents, _files
 from ..._settings._manifests._model import ManifestReadError, ReadResult
+from ..._settings._values import _text_values
 from ._row import Chart, ChartError, resolve_path
 
 MAX_LABEL_BITS = 220
@@ -93,9 +95,10 @@ def find_clear_text(chart: Chart, *, directory: str, inventories: Iterable[str])
     for path in paths:
         if not path.is_file():
             continue
-        with contextlib.suppress(OSError, RecursionError, yaml.YAMLError):
-            documents = list(yaml.load_all(path.read_bytes(), text_loader))
-            clear.update(walk_leaves(documents))
+        with contextlib.suppress(OSError, RecursionError, _local.LocalError, yaml.YAMLError):
+            documents = list(yaml.load_all(_local.read_limited(path), text_loader))
+            if not _text_values.check_size(documents):
+                clear.update(walk_leaves(documents))
     return clear
 
 

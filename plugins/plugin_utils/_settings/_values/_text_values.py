@@ -215,5 +215,7 @@ def check_size(value: Any) -> str:
             return f"has more than {MAX_ITEMS:,} items"
         level = []
         for container in containers:
-            level.extend(container.values() if isinstance(container, dict) else container)
+            level.extend(container)
+            if isinstance(container, dict):
+                level.extend(container.values())
     return f"is nested more than {MAX_DEPTH} levels deep"

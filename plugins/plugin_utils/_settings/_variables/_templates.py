@@ -80,7 +80,7 @@ class Templates:
     def text(self, name: str) -> str:
         """Render a template with the variables of the task."""
         path = self._find_path(name)
-        content = _local.decode_text(Path(self._action._loader.get_real_file(path)).read_bytes())
+        content = _local.decode_text(_local.read_limited(self._action._loader.get_real_file(path)))
         if PRIVATE_KEY in content:
             raise AnsibleActionFail(
                 f"{path} contains a private key, so it is not sent to a host as a template. Correct the variable that names it."
@@ -103,9 +103,9 @@ class Templates:
     def source(self, name: str) -> str:
         """Return the text of a template as it is written; empty if it does not exist or cannot be read."""
         try:
-            path = Path(self._action._loader.get_real_file(self._find_path(name)))
-            return path.read_text(encoding="utf-8", errors="replace")
-        except (AnsibleError, OSError):
+            path = self._action._loader.get_real_file(self._find_path(name))
+            return _local.decode_text(_local.read_limited(path))
+        except (AnsibleError, _local.LocalError, OSError):
             return ""
 
     def is_own(self, name: str) -> bool:

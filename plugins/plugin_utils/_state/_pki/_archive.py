@@ -41,8 +41,7 @@ def read_directory(directory: str) -> dict[str, bytes]:
             if name.startswith("."):
                 continue
             path = os.path.join(parent, name)
-            with open(path, "rb") as file:
-                files[os.path.relpath(path, directory)] = file.read()
+            files[os.path.relpath(path, directory)] = _local.read_limited(path)
     return files
 
 

@@ -9,6 +9,7 @@ import re
 import shutil
 import subprocess
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _empty_values
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
+from tests import limits
 
 ROOT = Path(action.__file__).parents[2]  # the collection, below ansible_collections/quorate/kubernetes
 INVENTORIES = Path(__file__).resolve().parents[4] / "inventories"
@@ -120,12 +122,13 @@ class Playbook:
             encoding="utf-8",
         )
 
-    def run(self, inventory: Any, *arguments: str, playbook: str = CHECK) -> Run:
+    def run(self, inventory: Any, *arguments: str, playbook: str = CHECK, prefix: Sequence[str] = ()) -> Run:
         (self._folder / "play.yml").write_text(playbook, encoding="utf-8")
         path = inventory if isinstance(inventory, Path) else self._folder / "hosts.yml"
         if path is not inventory:
             path.write_text(yaml.safe_dump(inventory), encoding="utf-8")
         command = [
+            *prefix,
             sys.executable,
             "-m",
             "ansible",
@@ -721,10 +724,15 @@ def test_aliases_behind_an_expression_are_refused(playbook: Playbook, tmp_path: 
     for _level in range(9):
         bomb = [bomb] * 10
     settings = {"my_config": {"a": bomb}, "inner": "{{ my_config }}", "workers_kubelet_config": "{{ inner }}"}
+    texts = f"my_text: &text {'a' * 100_000}\nmy_texts: {{a: [{'*text, ' * 100_000}]}}\n"
+    settings["workers_kube_proxy_config"] = "{{ my_texts }}"
     # In the inventory file, Ansible itself would expand them.
-    write(tmp_path, {"group_vars/all.yml": yaml.safe_dump(settings)})
-    run = playbook.run(GOOD)
-    assert_refused(run, "all hosts: workers_kubelet_config uses my_config, which has more than 1,000,000 items")
+    write(tmp_path, {"group_vars/all.yml": yaml.safe_dump(settings) + texts})
+    assert_refused(
+        playbook.run(GOOD, prefix=limits.CAPPED),
+        "all hosts: workers_kube_proxy_config uses my_texts, which has more than 64,000,000 characters",
+        "all hosts: workers_kubelet_config uses my_config, which has more than 1,000,000 items",
+    )
 
 
 def test_values_that_cannot_be_computed_or_converted_are_refused(playbook: Playbook) -> None:

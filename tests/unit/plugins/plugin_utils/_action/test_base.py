@@ -10,6 +10,7 @@ from ansible.errors import AnsibleActionFail
 
 from ansible_collections.quorate.kubernetes.plugins.action import host_module
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal, _new_hosts
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _gate
 
@@ -138,3 +139,15 @@ def test_task_that_raises_is_noted_as_failed():
 def test_journal_decides_whether_nothing_was_changed(earlier, claim):
     run(**earlier)
     assert run(_base.Refused("Nothing was changed, because it is late."))["msg"] == f"{claim}, because it is late."
+    refusal = {"failed": True, "msg": "w3 cannot be drained, and nothing was changed."}
+    assert run(refusal)["msg"] == f"w3 cannot be drained, and {claim.lower()}."
+
+
+def test_file_that_cannot_be_written_does_not_hide_earlier_changes():
+    run()
+    with pytest.raises(_local.LocalError) as caught:
+        _local.write_private("/proc/admin.kubeconfig", b"")
+    result = run(caught.value)
+    assert result["failed"]
+    assert "/proc/admin.kubeconfig" in result["msg"]
+    assert "nothing" not in result["msg"].lower()

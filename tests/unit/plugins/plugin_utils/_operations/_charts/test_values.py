@@ -46,3 +46,10 @@ def test_label_remembers_the_clear_text():
         == set()
     )
     assert len(_values.encode_clear_text_label({"a": ["b"] * 10_000}, {("a", "b")})) <= 63
+
+
+def test_aliases_beyond_the_limit_are_not_expanded(tmp_path):
+    (tmp_path / "group_vars").mkdir()
+    levels = [f"a{level + 1}: &a{level + 1} [{f'*a{level}, ' * 10}]" for level in range(7)]
+    (tmp_path / "group_vars/all.yml").write_text("\n".join(["a0: &a0 text", *levels]))
+    assert _values.find_clear_text(_row.Chart("shop"), directory=str(tmp_path), inventories=[""]) == set()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from unittest import mock
 
 import pytest
 
@@ -167,6 +168,22 @@ def test_only_values_that_can_belong_to_a_named_object_are_decoded(names, expect
     encrypted = _snapshot.StoredValue("/registry/secrets/shop/z", b"k8s:enc:kms:v2:a:b")
     kept = _selection.Selection("shop", names).narrow([*values, encrypted])
     assert [value.path[-1] for value in kept] == [*expected, "z"]
+
+
+def test_export_of_a_named_object_reads_each_other_one_equally_often(monkeypatch):
+    get_key = mock.Mock(wraps=_selection.get_key)
+    monkeypatch.setattr(_selection, "get_key", get_key)
+
+    def count_reads(size):
+        owner = build("Deployment", "owner", version="apps/v1", spec={"template": {"spec": {}}})
+        owned = owned_by("apps/v1", "Deployment")
+        pods = [build("Pod", f"pod-{number}", metadata=owned, spec={}) for number in range(size)]
+        others = [build("ConfigMap", f"other-{number}") for number in range(size)]
+        get_key.reset_mock()
+        export(owner, *pods, *others, names=["deployment/owner"])
+        return get_key.call_count
+
+    assert count_reads(300) <= 10 * count_reads(30)
 
 
 WITH_CLAIM = {"template": {"spec": {"volumes": [{"emptyDir": {}}, {"persistentVolumeClaim": {"claimName": "files"}}]}}}

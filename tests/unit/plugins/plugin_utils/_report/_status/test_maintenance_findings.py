@@ -44,3 +44,9 @@ def test_member_that_is_out_must_stay_on_while_another_is_down():
     findings = run_checks(members={"m3": {"healthy": False}})
     [finding] = [one for one in findings if one.hosts == ("m2",)]
     assert (get_state(finding), "must stay on" in finding.what) == ("broken", True)
+
+
+def test_master_that_is_out_must_stay_on_while_it_has_the_last_api_server():
+    findings = run_checks(servers={"m1": "no answer", "m3": "no answer"})
+    [finding] = [one for one in findings if one.hosts == ("m2",)]
+    assert (get_state(finding), "must stay on" in finding.what) == ("broken", True)

@@ -75,3 +75,4 @@ def test_limits() -> None:
     assert check_size(nested(65)) == check_size(nested(5000)) == "is nested more than 64 levels deep"
     assert check_size(nested(12, width=10)) == "has more than 1,000,000 items"
     assert check_size(["a" * 100_000] * 100_000) == "has more than 64,000,000 characters"
+    assert check_size([{"a" * 100_000: 1}] * 100_000) == "has more than 64,000,000 characters"
