@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import json
 from typing import Any
 
 import pytest
@@ -60,19 +61,32 @@ def encrypted(key: str) -> bytes:
     ],
 )
 def test_summary(entries: list[dict[str, Any]], expected: dict[str, Any]) -> None:
-    found, _last = etcd_encryption_info.count_values(entries)
-    assert etcd_encryption_info.summarize(found) == expected
+    assert etcd_encryption_info.summarize(etcd_encryption_info.count_values(entries)) == expected
 
 
-@pytest.mark.parametrize(
-    ("names", "last"),
-    [
-        pytest.param(["/registry/a/1", "/registry/a/2"], "/registry/a/2", id="more may follow"),
-        pytest.param(["/registry/a/1", "/values/of/others"], None, id="end of the values of Kubernetes"),
-        pytest.param([], None, id="no values"),
-    ],
-)
-def test_last_name_of_a_page(names: list[str], last: str | None) -> None:
-    found, name = etcd_encryption_info.count_values(map(entry, names))
-    assert name == last
-    assert sum(found.values()) == sum(name.startswith("/registry/") for name in names)
+class Etcd:
+    """Answers requests for ranges, and notes the names of each page."""
+
+    def __init__(self, names: list[str]) -> None:
+        self._names = sorted(names)
+        self.pages: list[list[str]] = []
+
+    def find_quorum_endpoint(self) -> str:
+        return "member"
+
+    def run_etcdctl(self, arguments: list[str], **_options: Any) -> str:
+        _get, start, end, limit = arguments
+        names = [name for name in self._names if start <= name < end]
+        page = names[: int(limit.removeprefix("--limit="))]
+        self.pages.append(page)
+        return json.dumps({"kvs": [entry(name) for name in page]})
+
+
+def test_each_value_of_kubernetes_is_read_once_and_large_ones_in_small_pages() -> None:
+    resources = ("clusterroles", "configmaps", "configmaps.example.com", "pods", "secrets", "secrets0", "zoo")
+    names = [f"/registry/{resource}/a/{number}" for resource in resources for number in range(600)]
+    etcd = Etcd([*names, "/other", "/registry-of-others/a", "/values/of/others"])
+    entries = etcd_encryption_info.read_entries(etcd)  # type: ignore[arg-type]
+    assert list(map(etcd_encryption_info.decode_name, entries)) == sorted(names)
+    with_large = [page for page in etcd.pages if any("/secrets/" in name or "/configmaps/" in name for name in page)]
+    assert max(map(len, with_large)) == 20
