@@ -106,6 +106,8 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 KUBERNETES_PREFIX = "/registry/"
 NICENESS = 10
+MEMORY_TARGET = "64MiB"
+"""etcd copies each value while it builds its index. Near this size, Go frees the copies at once. The index may exceed it."""
 
 
 class DrillDirectory:
@@ -277,7 +279,7 @@ def _isolate_process() -> None:
     """Keep this process and its children from disturbing the member of the host."""
     environment = _drill_plan.build_environment(os.environ)
     os.environ.clear()
-    os.environ.update(environment)
+    os.environ.update(environment, GOMEMLIMIT=MEMORY_TARGET)
     os.nice(NICENESS)
     _host.run(["ionice", "-c", "3", "-p", str(os.getpid())])
     _throwaway.raise_oom_score()
