@@ -8,13 +8,16 @@ from __future__ import annotations
 import dataclasses
 import json
 import secrets
+import shlex
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ansible.errors import AnsibleConnectionFailure
+
 from ..module_utils import _diff, _mask
 from ..module_utils._objects._model import Manifest, RestoreError, describe, get_key, get_type
-from ..module_utils._problem import MAX_SHOWN_PROBLEMS, strip_unprintable
+from ..module_utils._problem import MAX_SHOWN_PROBLEMS, strip_unprintable, to_one_line
 from ..modules.restored_objects import ARGUMENT_SPEC
 from ..plugin_utils._action import _api, _arguments
 from ..plugin_utils._common._run_files import _journal
@@ -112,7 +115,9 @@ class ActionModule(_api.ApiAction):
         self, batch: Sequence[tuple[_steps.Step, str]], *, progress: Progress, timeout: int, task_vars: dict[str, Any]
     ) -> None:
         """Have the master take a batch of steps, each of which comes with its JSON."""
-        arguments = {**self.build_arguments(task_vars), "steps": "\n".join(line for _step, line in batch)}
+        mask = secrets.token_hex(32)
+        path = self._send_masked("\n".join(line for _step, line in batch), mask)
+        arguments = {**self.build_arguments(task_vars), "mask": mask, "steps": path}
         answer = self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=_merge_answers, carries=["first"])
         done = answer.get("done")
         taken = batch[: done if isinstance(done, int) else 0]
@@ -121,6 +126,21 @@ class ActionModule(_api.ApiAction):
         if answer.get("failed") or len(taken) < len(batch):
             error_type = ConflictError if answer.get("conflict") else RestoreError
             raise error_type(str(answer.get("msg", "The master has not taken all steps.")))
+
+    def _send_masked(self, text: str, mask: str) -> str:
+        """Write an encrypted file on the master, and return its path. The mask never reaches a disk.
+
+        As an argument, the text would be slow: ansible-core 2.22 searches all arguments for secrets, byte by byte.
+        """
+        content = _mask.xor_with_mask(text.encode(), mask)
+        try:
+            path = self.remote_path("steps")
+            result = self._low_level_execute_command(f"dd of={shlex.quote(path)} bs=1M status=none", in_data=content)
+        except AnsibleConnectionFailure as error:
+            raise RestoreError(f"The master does not answer: {error}") from error
+        if result["rc"]:
+            raise RestoreError(f"Sending the objects to the master failed: {to_one_line(result['stderr'])}")
+        return path
 
     def _make_plan(self, manifests: Sequence[Manifest], task_vars: dict[str, Any]) -> tuple[_plan.Plan, list[str]]:
         """Return the plan, and what a run would wait for even without a step."""

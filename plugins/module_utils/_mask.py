@@ -18,15 +18,16 @@ from typing import Any
 def apply_mask(value: Any, mask: str) -> str:
     """Encode a value as text that can only be read with the mask."""
     content = json.dumps(value).encode()
-    return base64.b64encode(_xor_with_mask(content, mask)).decode()
+    return base64.b64encode(xor_with_mask(content, mask)).decode()
 
 
 def remove_mask(text: str, mask: str) -> Any:
-    content = _xor_with_mask(base64.b64decode(text), mask)
+    content = xor_with_mask(base64.b64decode(text), mask)
     return json.loads(content)
 
 
-def _xor_with_mask(content: bytes, mask: str) -> bytes:
+def xor_with_mask(content: bytes, mask: str) -> bytes:
+    """Encrypt or decrypt bytes. A mask must not be used for a second content."""
     stream = hashlib.shake_256(mask.encode()).digest(len(content))
     number = int.from_bytes(content, "big") ^ int.from_bytes(stream, "big")
     return number.to_bytes(len(content), "big")

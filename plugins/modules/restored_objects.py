@@ -42,7 +42,7 @@ options:
     choices: [releases, services]
     default: []
   mask:
-    description: A random text that hides the objects in the result from the logs of Ansible. The action plugin sets it.
+    description: A random text that hides the objects in the result from the logs of Ansible, or those in O(steps) from the disk. The action plugin sets it.
     type: str
   namespace:
     description: The namespace of the objects. Empty if all are cluster-scoped.
@@ -52,8 +52,8 @@ options:
     description: The objects that the host reads, each as a line of JSON. The action plugin sets it.
     type: str
   steps:
-    description: The steps that the host takes, each as a line of JSON. The action plugin sets it.
-    type: str
+    description: A file with the steps that the host takes, each as a line of JSON. O(mask) decrypts it. The action plugin sets it.
+    type: path
   wait_timeout:
     description: Seconds to wait for admission webhooks that do not answer yet, and for the volumes to be bound.
     type: int
@@ -66,6 +66,7 @@ EXAMPLES = r"""
 
 import json
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from typing import Any
 
 from ..module_utils import _mask, _module
@@ -83,8 +84,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "mask": {"type": "str", "no_log": True},
     "namespace": {"type": "str", "default": ""},
     "references": {"type": "str"},
-    # HostModule logs no argument. With no_log, Ansible would send each batch back, and search all output for it.
-    "steps": {"type": "str"},
+    "steps": {"type": "path"},
     "wait_timeout": {"type": "int", "default": 300},
 }
 
@@ -94,7 +94,7 @@ POLL_SECONDS = 1.0
 class Batch:
     """Takes steps in their order, and stops at the first error: a workload must not start without its Secret or PVC."""
 
-    def __init__(self, restorer: _apply.Restorer, steps: Sequence[str], *, first: int) -> None:
+    def __init__(self, restorer: _apply.Restorer, steps: Sequence[bytes], *, first: int) -> None:
         self._restorer = restorer
         self._steps = steps
         self._done = first
@@ -144,14 +144,15 @@ def read_cluster(client: _client.Client, params: Mapping[str, Any]) -> dict[str,
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     params = module.params
-    with module.failing_on(_client.KubernetesError):
+    with module.failing_on(_client.KubernetesError, OSError):
         client = _client.build_module_client(params)
         if params["steps"] is None or module.check_mode:
             result = {"changed": False, "masked": _mask.apply_mask(read_cluster(client, params), params["mask"] or "")}
         else:
             restorer = _apply.Restorer(client, namespace=params["namespace"])
             seconds, is_last_wait = _client.read_wait_part(params)
-            batch = Batch(restorer, params["steps"].splitlines(), first=params["first"])
+            steps = _mask.xor_with_mask(Path(params["steps"]).read_bytes(), params["mask"]).splitlines()
+            batch = Batch(restorer, steps, first=params["first"])
             result = batch.take(seconds=seconds, is_last_wait=is_last_wait)
     module.exit_json(**result)
 
