@@ -1,6 +1,7 @@
 """Times playbooks at a usual size and at ten times that: make bench-growth [ARGS="--dimensions bytes history"].
 
 It needs the cluster of `make cluster`, and leaves it without its test data. `make bench-scale` varies the hosts.
+It rotates keys and CAs, and restores a snapshot. The preview of upgrade needs a cluster of the previous minor version.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ import argparse
 import base64
 import contextlib
 import dataclasses
+import itertools
 import json
 import os
 import re
@@ -18,16 +20,21 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
+from typing import Any
 
 from lab import paths, platform, versions
 from tests.bench.__main__ import timed
+from tests.cluster.power import PowerSupply
 
 NAMESPACE = "growth"
 MASTERS = ("m1", "m2", "m3")
+WORKER = "w2"
 HISTORY = "/var/lib/quorate/history"
 KUBECTL = paths.cache().artifacts / "kubernetes" / versions.NEWEST["kubernetes"] / platform.architecture() / "kubectl"
+
+Manifest = dict[str, Any]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -71,7 +78,7 @@ class Lab:
         seconds, _output = timed([str(KUBECTL), f"--kubeconfig={self.inventory}/admin.kubeconfig", *arguments])
         return Cost(seconds)
 
-    def run(self, playbook: str, *, expected_code: int = 0, **variables: object) -> Cost:
+    def run(self, playbook: str, *options: str, expected_code: int = 0, **variables: object) -> Cost:
         variables |= {
             "etcd_snapshot_destination": str(self.snapshots),
             "etcd_snapshot_destination_keep": 0,
@@ -79,7 +86,7 @@ class Lab:
             "pki_archive_keep": 1000,
             "pki_archive_passphrase": "a passphrase of the benchmark",
         }
-        command = ["ansible-playbook", f"--inventory={self.inventory}", f"quorate.kubernetes.{playbook}"]
+        command = ["ansible-playbook", f"--inventory={self.inventory}", f"quorate.kubernetes.{playbook}", *options]
         peaks, ended = [0.0], threading.Event()
 
         def watch() -> None:
@@ -97,20 +104,38 @@ class Lab:
             sys.exit(f"{playbook} has ended with {done.returncode}:\n{self.output[-4000:]}")
         return Cost(time.monotonic() - began, max(peaks))
 
+    def fill_namespace(self, manifests: Iterable[Manifest]) -> Cost:
+        path = self.directory / "objects.json"
+        with path.open("w") as file:
+            for manifest in manifests:
+                print(json.dumps(manifest), file=file)
+        self.kubectl("create", "namespace", NAMESPACE)
+        return self.kubectl("create", f"--namespace={NAMESPACE}", f"--filename={path}")
+
     def clear_namespace(self) -> None:
         self.kubectl("delete", "namespace", NAMESPACE, "--ignore-not-found")
 
 
+def build_data(kind: str, *, count: int, size: int) -> Iterator[Manifest]:
+    """Yield ConfigMaps or Secrets of random text."""
+    for number in range(count):
+        data = {"text": base64.encodebytes(os.urandom(size * 3 // 4)).decode()}
+        field = "stringData" if kind == "Secret" else "data"
+        yield {"apiVersion": "v1", "kind": kind, "metadata": {"name": f"data-{size}-{number}"}, field: data}
+
+
+def build_deployments(count: int) -> Iterator[Manifest]:
+    """Yield Deployments whose pod is never scheduled, because two cores cannot run hundreds."""
+    for number in range(count):
+        labels = {"app": f"web-{number}"}
+        pod = {"schedulingGates": [{"name": "example.com/never"}], "containers": [{"name": "web", "image": "none"}]}
+        spec = {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}
+        yield {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": labels["app"]}, "spec": spec}
+
+
 def measure_namespace(lab: Lab, *, count: int, size: int) -> Iterator[tuple[str, Cost]]:
-    """Fill a namespace with ConfigMaps of random text, back it up, delete it, and restore it."""
-    manifests = lab.directory / "objects.json"
-    with manifests.open("w") as file:
-        for number in range(count):
-            data = {"text": base64.encodebytes(os.urandom(size * 3 // 4)).decode()}
-            metadata = {"name": f"data-{number}"}
-            print(json.dumps({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}), file=file)
-    lab.kubectl("create", "namespace", NAMESPACE)
-    yield "kubectl create", lab.kubectl("create", f"--namespace={NAMESPACE}", f"--filename={manifests}")
+    """Fill a namespace with ConfigMaps, back it up, delete it, and restore it."""
+    yield "kubectl create", lab.fill_namespace(build_data("ConfigMap", count=count, size=size))
     for playbook in ("site", "status", "backup", "drill"):
         yield playbook, lab.run(playbook)
     lab.clear_namespace()
@@ -127,6 +152,26 @@ def measure_objects(lab: Lab, count: int) -> Iterator[tuple[str, Cost]]:
 
 def measure_bytes(lab: Lab, megabytes: int) -> Iterator[tuple[str, Cost]]:
     return measure_namespace(lab, count=2 * megabytes, size=500_000)
+
+
+def measure_secrets(lab: Lab, megabytes: int) -> Iterator[tuple[str, Cost]]:
+    """Let the objects and the bytes grow at once, because each of these runs takes minutes."""
+    small = build_data("Secret", count=15 * megabytes, size=1000)
+    large = build_data("Secret", count=2 * megabytes, size=500_000)
+    lab.fill_namespace(itertools.chain(small, large))
+    yield "rotate_keys", lab.run("rotate_keys", rotate_only="encryption")
+    lab.run("backup")
+    yield "restore", lab.run("restore", restore_snapshot="latest", restore_confirmed="kubernetes")
+    lab.clear_namespace()
+
+
+def measure_workloads(lab: Lab, count: int) -> Iterator[tuple[str, Cost]]:
+    lab.fill_namespace(build_deployments(count))
+    yield "upgrade, preview", lab.run("upgrade", "--check", cluster_version=versions.NEWEST["kubernetes"])
+    with PowerSupply([WORKER]):
+        yield "reboot of a worker", lab.run("reboot", f"--limit={WORKER}", reboot_all=True)
+    yield "rotate_ca", lab.run("rotate_ca", rotate_only="kubernetes")
+    lab.clear_namespace()
 
 
 def measure_history(lab: Lab, runs: int) -> Iterator[tuple[str, Cost]]:
@@ -151,12 +196,14 @@ def measure_backups(lab: Lab, count: int) -> Iterator[tuple[str, Cost]]:
         yield playbook, lab.run(playbook)
 
 
-# Each with its usual size. The largest comes last, because the database of etcd stays large.
+# Each with its usual size. The largest come last, because the database of etcd stays large.
 DIMENSIONS: dict[str, tuple[Callable[[Lab, int], Iterator[tuple[str, Cost]]], int]] = {
     "history": (measure_history, 100),
     "backups": (measure_backups, 10),
+    "workloads": (measure_workloads, 30),
     "objects": (measure_objects, 300),
     "bytes": (measure_bytes, 20),
+    "secrets": (measure_secrets, 20),
 }
 
 

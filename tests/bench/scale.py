@@ -36,13 +36,33 @@ def upgrade(cluster: Cluster) -> Run:
     return cluster.playbook("upgrade").ok()
 
 
-RUNS: dict[str, Callable[[Cluster], Run]] = {"unchanged": unchanged, "status": status, "add": add, "upgrade": upgrade}
-HEADING = f"{'workers':>7} {'run':<10}{'wall s':>8}{'x ping':>8}{'CPU s':>8}{'x ping':>8}{'ms a host':>11}{'MiB':>7}"
+def reboot(cluster: Cluster) -> Run:
+    return cluster.playbook("reboot", "--extra-vars=reboot_all=true").ok()
+
+
+def rotate_keys(cluster: Cluster) -> Run:
+    return cluster.playbook("rotate_keys", "--extra-vars=rotate_token_seconds=0").ok()
+
+
+def rotate_ca(cluster: Cluster) -> Run:
+    return cluster.playbook("rotate_ca").ok()
+
+
+def restore(cluster: Cluster) -> Run:
+    cluster.allow_backups()
+    cluster.playbook("backup").ok()
+    return cluster.playbook("restore", "--extra-vars=restore_snapshot=latest restore_confirmed=kubernetes").ok()
+
+
+RUNS: dict[str, Callable[[Cluster], Run]] = {
+    run.__name__: run for run in (unchanged, status, add, upgrade, reboot, rotate_keys, rotate_ca, restore)
+}
+HEADING = f"{'workers':>7} {'run':<12}{'wall s':>8}{'x ping':>8}{'CPU s':>8}{'x ping':>8}{'ms a host':>11}{'MiB':>7}"
 
 
 def row(workers: int, name: str, run: Run, *, ping: Run) -> str:
     times = f"{run.seconds:8.1f}{run.seconds / ping.seconds:8.2f}{run.cpu:8.1f}{run.cpu / ping.cpu:8.2f}"
-    return f"{workers:7} {name:<10}{times}{1000 * run.cpu / (workers + 3):11.0f}{run.memory:7.0f}"
+    return f"{workers:7} {name:<12}{times}{1000 * run.cpu / (workers + 3):11.0f}{run.memory:7.0f}"
 
 
 def built(folder: Path, workers: int) -> Cluster:
