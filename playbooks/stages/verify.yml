@@ -1,6 +1,6 @@
 ---
-# The changed hosts are observed and compared again. If one still differs, and for objects of the cluster, the steps that have found a change
-# run again in check mode.
+# The changed hosts are observed and compared again. For a part that still differs, and for objects of the cluster, the steps that have found
+# a change run again in check mode.
 - name: Check that the run has completed its plan
   hosts: "{{ lookup('quorate.kubernetes.steps', 'verify', 'verify_steps', want='hosts') }}"
   strategy: ansible.builtin.linear

@@ -48,9 +48,9 @@ def find_missing_steps(plan: _model.Plan, topology: Topology, hostvars: Mapping[
     for name in plan.changes.verify:
         variables = _ansible.get_raw_variables(hostvars, name)
         planned = plan.changes.hosts[name]
-        matches = _host_plans.is_unchanged(variables, survey=plan.survey.number, phase=_journal.VERIFY)
+        differing = _host_plans.get_differing_parts(variables, survey=plan.survey.number, phase=_journal.VERIFY)
         kinds = topology["hosts"][name]["kinds"]
-        remaining = _plan_remaining(planned, variables, matches=matches, run=topology["run"], kinds=kinds)
+        remaining = _plan_remaining(planned, variables, differing=differing, run=topology["run"], kinds=kinds)
         remaining = _host_plans.respect_maintenance(
             remaining, is_out=name in _cluster_topology.get_maintenance(topology)
         )
@@ -61,15 +61,15 @@ def find_missing_steps(plan: _model.Plan, topology: Topology, hostvars: Mapping[
 
 
 def _plan_remaining(
-    planned: HostPlan, variables: Mapping[str, Any], *, matches: bool, run: str, kinds: list[str]
+    planned: HostPlan, variables: Mapping[str, Any], *, differing: list[str] | None, run: str, kinds: list[str]
 ) -> HostPlan:
-    """Plan what is still to do on a host. C(matches) says that the module compare_host has found no difference.
+    """Plan what is still to do on a host. C(differing) has the parts in which the module compare_host found a change.
 
     If the host was not observed and compared again, its results are those that the plan was made from. If a comparison
     has failed, its steps are still to do.
     """
     observation = _observation.get_for_host(variables, run=run)
-    steps = [] if matches else _steps.list_planning_steps()
+    steps = [step for step in _steps.list_planning_steps() if differing is None or step.part in differing]
     results = {}
     unverified_fields = {}
     for step in steps:

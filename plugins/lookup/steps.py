@@ -74,9 +74,10 @@ def _plan_stage(stage: str, variables: Mapping[str, Any], *, plan: _steps.Plan, 
     host = str(variables["inventory_hostname"]) if want == "own" else None
     changed_steps = () if plan["run"]["is_check"] else _journal.read_changed_steps(host)
     turns = _steps.plan_turns(stage, plan, changed=changed_steps)
-    if host and _host_plans.is_unchanged(variables, survey=plan["survey"]["number"], phase=_journal.VERIFY):
-        return [turn for turn in turns if turn.step.checks or not turn.step.plans]
-    return turns
+    differing = _host_plans.get_differing_parts(variables, survey=plan["survey"]["number"], phase=_journal.VERIFY)
+    if not host or differing is None:
+        return turns
+    return [turn for turn in turns if turn.step.part in differing or turn.step.checks or not turn.step.plans]
 
 
 def _build_loop(turns: Sequence[_steps.Turn], variables: Mapping[str, Any], *, want: str) -> list[dict[str, Any]]:

@@ -95,6 +95,19 @@ def test_hooks_set_variables_for_the_restart_and_read_the_defaults_of_roles(buil
     assert "</run/containerd/containerd.sock>" in run.output
 
 
+def test_last_check_repeats_only_the_part_that_still_differs_and_fails_for_it(built, tmp_path):
+    cluster = built.copy(tmp_path / "cluster")
+    hook = tmp_path / "after_host.yml"
+    hook.write_text(json.dumps([{"set_fact": {"workers_kubelet_flags": {"v": 4}}}]))
+    cluster.variables["cluster_hooks"] = {"after_host": str(hook)}
+    cluster.groups["workers"]["w0001"] |= {"workers_kubelet_flags": {"v": 3}, "pki_renew": ["kubelet"]}
+    run = cluster.playbook("site", "--limit=w0001")
+    assert run.code != 0
+    assert "certificates" in [module for _host, module, _arguments in run.calls]
+    assert re.search(r"has not completed its plan.*w0001: .*kubelet", " ".join(run.output.split()))
+    assert re.findall(r"item=([^)]*), in check mode\)", run.output) == ["Compare the node"]
+
+
 def test_restart_of_a_node_has_no_task_for_hooks_drains_and_canaries_that_it_lacks(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     cluster.groups["workers"]["w0001"]["workers_kubelet_flags"] = {"v": 3}

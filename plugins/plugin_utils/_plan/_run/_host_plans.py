@@ -50,11 +50,6 @@ def get_differing_parts(variables: Mapping[str, Any], *, survey: int, phase: str
     return list(result["differing"]) if is_current else None
 
 
-def is_unchanged(variables: Mapping[str, Any], *, survey: int, phase: str) -> bool:
-    """Whether the module compare_host has found no difference on a host, in this phase and since this survey."""
-    return get_differing_parts(variables, survey=survey, phase=phase) == []
-
-
 def require_result(host: str, variables: Mapping[str, Any], name: str) -> Mapping[str, Any]:
     """Return a registered result.
 
