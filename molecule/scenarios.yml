@@ -147,6 +147,10 @@ cilium:
   tier: release
   binaries: [previous_kubernetes, cilium]
 
+autoscaler:
+  tier: release
+  binaries: [previous_kubernetes]
+
 own_network:
   tier: release
   binaries: [previous_kubernetes]

@@ -1,4 +1,4 @@
-# The network and the masters of a cluster at Hetzner. The cluster autoscaler creates the workers: see hetzner-autoscaler.yml.
+# The network and the masters of a cluster at Hetzner. The cluster autoscaler creates the workers: see docs/pools.md#autoscale-at-hetzner.
 # This example is untested. Hetzner's firewalls do not filter the private network. Add one for the public addresses.
 
 variable "server_type" {}
