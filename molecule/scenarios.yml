@@ -140,6 +140,10 @@ manual:
   tier: release
   binaries: [previous_kubernetes, manual_tools]
 
+dashboard:
+  tier: release
+  binaries: [gateway_api, metrics_server, traefik]
+
 ordinary:
   tier: release
 

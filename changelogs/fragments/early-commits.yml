@@ -50,6 +50,8 @@ breaking_changes:
          - move the value to the ``host_vars`` of that host. If a node has joined with a wrong ID, remove it and add it again
        * - an adopted cluster with settings of a file in containerd's ``conf.d``
          - delete them from ``container_runtime_config``
+       * - ``addons_headlamp``, and a metrics-server of your own
+         - set ``addons_metrics_server: false``, because Headlamp now turns ours on
   - >-
     That first ``site`` restarts the container runtime on one node at a time, and updates the nodes of pools.
     It turns on the hardening defaults, so new Services with ``externalIPs`` are refused. It runs each Job with a TTL once more.

@@ -12,10 +12,9 @@ import sqlite3
 import ssl
 import subprocess
 import sys
-import urllib.error
 import urllib.parse
 import urllib.request
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -37,6 +36,8 @@ port={port}
 bind_address="{address}"
 external_url="https://{address}:{port}"
 login_url="login.html"
+static_files_path="{directory}/pages/"
+static_files_mime_types=({{extension=".html"; mime_type="text/html"}})
 api_prefix="api"
 log_mode="console"
 log_level="WARNING"
@@ -102,10 +103,23 @@ def _plugin(issuer: str) -> dict[str, Any]:
 
 @contextlib.contextmanager
 def run_issuer(
-    directory: Path, *, address: str, port: int, certificate: str, key: str, users: Mapping[str, list[str]]
+    directory: Path,
+    *,
+    address: str,
+    port: int,
+    certificate: str,
+    key: str,
+    users: Mapping[str, list[str]],
+    redirects: Sequence[str] = REDIRECTS,
+    client_secrets: Mapping[str, str] | None = None,
 ) -> Iterator[None]:
-    """Run the provider during the block. `users` has the groups of each user."""
+    """Run the provider during the block.
+
+    `users` has the groups of each user. `client_secrets` adds confidential clients to the public one.
+    """
     (directory / "none").mkdir(parents=True)
+    (directory / "pages").mkdir()
+    (directory / "pages/login.html").write_text("The tests send the requests of this page.", encoding="utf-8")
     with contextlib.closing(sqlite3.connect(directory / "glewlwyd.db")) as database:
         database.executescript(SCHEMA.read_text(encoding="utf-8"))
         groups = {"multiple": True, "read": True, "write": True}
@@ -122,8 +136,12 @@ def run_issuer(
             for scope in SCOPES[1:]:
                 send("/api/scope/", {"name": scope, "password_required": True})
             send("/api/mod/plugin/", _plugin(issuer))
-            flows = {"authorization_type": ["code", "refresh_token"], "token_endpoint_auth_method": ["none"]}
-            send("/api/client/", {"client_id": CLIENT, "confidential": False, "redirect_uri": REDIRECTS, **flows})
+            flows = {"authorization_type": ["code", "refresh_token"], "redirect_uri": list(redirects)}
+            public = {"confidential": False, "token_endpoint_auth_method": ["none"]}
+            send("/api/client/", {"client_id": CLIENT, **public, **flows})
+            confidential = {"confidential": True, "token_endpoint_auth_method": ["client_secret_basic"]}
+            for name, secret in (client_secrets or {}).items():
+                send("/api/client/", {"client_id": name, "password": secret, **confidential, **flows})
             for name, groups_of_user in users.items():
                 details = {"email": f"{name}@example.com", "scope": SCOPES, "groups": groups_of_user}
                 send("/api/user/", {"username": name, "password": PASSWORD, **details})
@@ -142,18 +160,21 @@ def workstation(home: Path, *, user: str, certificate: str, path: str) -> dict[s
     return {"HOME": str(home), "KUBECONFIG": "", "PATH": f"{browser.parent}:{path}", "SSL_CERT_FILE": certificate}
 
 
+def allow_client(page: str, send: Callable[..., object]) -> str:
+    """Allow the client that has led to this address of the login page. Returns the way back to it."""
+    query = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(page).query))
+    send(f"/api/auth/grant/{query['client_id']}", {"scope": query["scope"]}, "PUT")
+    return query["callback_url"] + "&g_continue"
+
+
 def browse(user: str, start: str) -> None:
     """Send the requests of Glewlwyd's login page: log in, allow the client, and return to it."""
     # kubelogin redirects to the provider, and that to its login page, which has the way back in its address.
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    try:
-        page = opener.open(start, timeout=30).url
-    except urllib.error.HTTPError as missing:  # the server of the tests has no web pages
-        page = missing.url
-    query = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(page).query))
+    with opener.open(start, timeout=30) as response:
+        page = response.url
     send = log_in(page, user, ssl.create_default_context())
-    send(f"/api/auth/grant/{query['client_id']}", {"scope": query["scope"]}, "PUT")
-    send(query["callback_url"] + "&g_continue")
+    send(allow_client(page, send))
 
 
 if __name__ == "__main__":

@@ -24,9 +24,7 @@ def directory() -> Path:
     return paths.cache().lab / "manual/bin"
 
 
-def install() -> None:
-    cache = paths.cache()
-    subprocess.run([sys.executable, "-m", "lab", "binaries", "--only", "runc", "--runc", OLD_RUNC], check=True)
+def install_issuer() -> None:
     if not shutil.which("glewlwyd"):
         # By default its package sets up a server, and fails without PostgreSQL.
         subprocess.run(
@@ -34,7 +32,14 @@ def install() -> None:
             input=b"glewlwyd glewlwyd/config_type select No configuration\n",
             check=True,
         )
-    setup.install_missing((*ISSUER_PACKAGES, *COMMANDS), cache=cache)
+    setup.install_missing(ISSUER_PACKAGES, cache=paths.cache())
+
+
+def install() -> None:
+    cache = paths.cache()
+    subprocess.run([sys.executable, "-m", "lab", "binaries", "--only", "runc", "--runc", OLD_RUNC], check=True)
+    install_issuer()
+    setup.install_missing(COMMANDS, cache=cache)
     directory().mkdir(parents=True, exist_ok=True)
     (directory() / "helm").unlink(missing_ok=True)
     (directory() / "helm").symlink_to(helm.install(cache))

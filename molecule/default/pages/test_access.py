@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.cluster.api import TokenApi, connect
+from tests.cluster.api import connect
 from tests.cluster.hosts import run_command
 from tests.cluster.ssh import free_port, ssh_command
 
@@ -18,7 +18,6 @@ SYSTEM = "/api/v1/namespaces/kube-system"
 def clean_up(kubectl):
     yield
     kubectl("delete", "namespace", "shop", "--ignore-not-found")
-    kubectl("delete", "serviceaccount/viewer", "clusterrolebinding/viewer", "--ignore-not-found")
 
 
 def read_statuses(client, *paths):
@@ -49,12 +48,6 @@ def test_pipeline_works_in_one_namespace(editing_reader):
     editing_reader.follow("pipeline-access")
     pipeline = connect(editing_reader.directory / "inventory/deployer.kubeconfig")
     assert read_statuses(pipeline, f"{SHOP}/secrets", f"{SYSTEM}/secrets") == [200, 403]
-
-
-def test_token_for_the_dashboard_sees_no_secrets_and_no_nodes(reader, inventory):
-    token = reader.follow("viewer-token").output.split()[-1]
-    viewer = TokenApi(inventory / "admin.kubeconfig", token)
-    assert read_statuses(viewer, f"{SYSTEM}/pods", f"{SYSTEM}/secrets", "/api/v1/nodes") == [200, 403, 403]
 
 
 def test_kubectl_works_through_a_tunnel(reader, addresses, node_names):

@@ -30,6 +30,7 @@ class Addon:
     Attributes:
         name: for messages, its record, C(needs) and addons_remove.
         switch: the variable that turns an add-on of the collection on.
+        implied_by: the add-on that turns this one on, unless the inventory sets its switch.
         template: the variable that names the template of its objects.
         definitions: the packages with its CustomResourceDefinitions.
         kind: the kind of host, in the component table, that gets its images. Its smoke test has the same name.
@@ -56,6 +57,7 @@ class Addon:
 
     name: str
     switch: str = ""
+    implied_by: str = ""
     template: str = ""
     definitions: tuple[str, ...] = ()
     kind: str = ""
@@ -100,6 +102,7 @@ _ADDONS = (
     Addon(
         "metrics-server",
         switch="addons_metrics_server",
+        implied_by="headlamp",
         template="addons_metrics_server_template",
         pods=("kube-system/metrics-server-",),
         node_account="kube-system/metrics-server",
@@ -171,9 +174,16 @@ def is_enabled(settings: Any) -> bool:
     return bool(boolean(str(settings.get("enabled", True)), strict=False))
 
 
+def is_on_for_host(addon: Addon, inventory: Inventory, host: str) -> bool:
+    """Return whether the variables of a host turn a built-in add-on on."""
+    if addon.implied_by and inventory.get_variable(host, addon.switch, None) is None:
+        return _is_on(BUILT_IN[addon.implied_by], inventory)
+    return bool(inventory.get_option(host, addon.switch))
+
+
 def _is_on(addon: Addon, inventory: Inventory) -> bool:
     """Return whether any master turns a built-in add-on on. Each of them may be the one that applies it."""
-    return any(inventory.get_variable(master, addon.switch, False) for master in inventory.masters)
+    return any(is_on_for_host(addon, inventory, master) for master in inventory.masters)
 
 
 def list_node_kinds(inventory: Inventory) -> list[str]:

@@ -1,15 +1,16 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: checks the settings of the add-ons for volumes, addresses and ingress."""
+"""Private to quorate.kubernetes: checks the settings of the add-ons for volumes, addresses, ingress and the dashboard."""
 
 from __future__ import annotations
 
 import dataclasses
 import ipaddress
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import PurePosixPath
+from typing import Any
 
 from ...module_utils._problem import Problem, show
 from . import _addon_table
@@ -21,6 +22,9 @@ from ._values._variable_rules import HOST_PATHS
 ADDRESSES = "addons_load_balancer_addresses"
 DIRECTORY = "addons_storage_directory"
 ANNOTATIONS = "addons_ingress_service_annotations"
+DASHBOARD_HOST = "addons_headlamp_host"
+OIDC_CLIENT = "addons_headlamp_oidc_client_id"
+AUTHENTICATION = "masters_authentication_config"
 FIXED_ADDRESS_KEYS = ("metallb.io/loadBalancerIPs", "metallb.universe.tf/loadBalancerIPs")
 # "This network", loopback, link-local, multicast and broadcast.
 RESERVED_NETWORKS = ("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/3", "fe00::/7")
@@ -67,7 +71,11 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
     master = inventory.masters[0]
     problems = list(_check_hosts_agree(inventory, master))
     if not problems:
-        problems = [*_check_load_balancer(inventory, master), *_check_host_ports(inventory, master)]
+        problems = [
+            *_check_load_balancer(inventory, master),
+            *_check_host_ports(inventory, master),
+            *_check_dashboard(inventory, master),
+        ]
     for what, remedy in problems:
         yield Problem(place="all hosts", what=what, remedy=remedy)
     for addon in _addon_table.BUILT_IN.values():
@@ -228,6 +236,60 @@ def _check_host_ports(inventory: Inventory, master: str) -> ProblemTexts:
                 f"{name} is {port}, so the host port of Traefik would take the connections to the API",
                 f"Give Traefik an address with {ADDRESSES}, and leave addons_ingress_host_ports out",
             )
+
+
+def _check_dashboard(inventory: Inventory, master: str) -> ProblemTexts:
+    """Check that Headlamp can be served at its host name: by HTTPS, and only after a login."""
+    if not inventory.get_variable(master, "addons_headlamp", False):
+        return
+    client = inventory.get_variable(master, OIDC_CLIENT, "")
+    if not inventory.get_variable(master, DASHBOARD_HOST, ""):
+        if client:
+            yield (
+                f"{OIDC_CLIENT} is set, but the provider has no address to return to after a login",
+                f"Set {DASHBOARD_HOST}. See docs/addons.md#serve-it-by-https",
+            )
+        return
+    missing = [
+        name
+        for name in ("addons_ingress", "addons_ingress_certificate")
+        if not inventory.get_variable(master, name, "")
+    ]
+    if missing:
+        yield (
+            f"{DASHBOARD_HOST} is set, but Headlamp is served only by HTTPS, through Traefik",
+            f"Also set {' and '.join(missing)}. See docs/addons.md#serve-it-by-https",
+        )
+    if any(_accepts_anonymous_requests(inventory, host) for host in inventory.masters):
+        yield (
+            f"{DASHBOARD_HOST} is set, but the API servers accept anonymous requests for all paths, "
+            "so Headlamp would pass them on without a login",
+            f"Remove anonymous from {AUTHENTICATION}, and do not remove the flag authentication-config",
+        )
+    if client and client not in _list_audiences(inventory.get_variable(master, AUTHENTICATION, {})):
+        yield (
+            f"{OIDC_CLIENT} is {show(client)}, but the API servers accept no tokens of this client",
+            f"Add it to the audiences of an issuer in {AUTHENTICATION}. See docs/access.md#log-in-with-oidc",
+        )
+
+
+def _accepts_anonymous_requests(inventory: Inventory, master: str) -> bool:
+    """Return whether the inventory removes the list of paths to which the collection limits anonymous requests."""
+    flags = inventory.get_flags(master, "masters_api_server_flags")
+    anonymous = inventory.get_variable(master, AUTHENTICATION, {}).get("anonymous", {})
+    if anonymous is None or flags.get("authentication-config", "") is None:
+        return str(flags.get("anonymous-auth")).lower() != "false"
+    if not isinstance(anonymous, Mapping):
+        return False
+    return bool(anonymous.get("enabled", True)) and not anonymous.get("conditions", True)
+
+
+def _list_audiences(authentication: Mapping[str, Any]) -> list[str]:
+    """Return the audiences of all issuers. Values of the wrong type are left to the schema."""
+    try:
+        return [audience for entry in authentication["jwt"] for audience in entry["issuer"]["audiences"]]
+    except (KeyError, TypeError):
+        return []
 
 
 def _list_taken_directories(inventory: Inventory, node: str) -> Iterator[tuple[str, object]]:

@@ -345,7 +345,9 @@ def _list_kinds(inventory: Inventory, host: str, *, network: Network, events: bo
         has_kind[option] = (is_node or is_member) and is_enabled(option)
     # Not spares, so that the playbook heal needs no repository with rclone.
     has_kind[UPLOAD_KIND] = is_member and is_enabled("cluster_remote_member_settings")
-    has_kind["metrics_server"] = is_master and is_enabled("addons_metrics_server")
+    has_kind["metrics_server"] = is_master and _addon_table.is_on_for_host(
+        _addon_table.BUILT_IN["metrics-server"], inventory, host
+    )
     for kind in _addon_table.list_node_kinds(inventory):
         has_kind[kind] = is_node
     has_kind["pool_approver"] = is_master and is_enabled("cluster_pools")

@@ -13,7 +13,7 @@ addons_corefile_template: Corefile.j2
 addons_coredns_template: coredns.yml.j2
 
 # metrics-server, for kubectl top and the HorizontalPodAutoscaler. It runs on the masters.
-addons_metrics_server: false
+addons_metrics_server: "{{ addons_headlamp | bool }}"
 addons_metrics_server_replicas: "{{ [2, cluster_topology.masters | length] | min }}"
 addons_metrics_server_image: "{{ cluster_topology.images.metrics_server[__addons_image_source] }}"
 addons_metrics_server_resources:
@@ -22,6 +22,10 @@ addons_metrics_server_template: metrics-server.yml.j2
 
 # Headlamp, a dashboard. People log in with their own token, so it shows and changes only what they may.
 addons_headlamp: false
+addons_headlamp_host: ""
+addons_headlamp_oidc_client_id: "{{ __addons_oidc_issuers | map(attribute='audiences') | flatten | first | default('') }}"
+addons_headlamp_oidc_client_secret: ""
+addons_headlamp_oidc_scopes: [email, groups]
 addons_headlamp_image: ghcr.io/headlamp-k8s/headlamp:v0.46.0@sha256:8a0ef97527544baa2b35825940ddf4db6e2d09c30cd5aa31fd269ff604cc8b75
 addons_headlamp_resources:
   requests: {cpu: 50m, memory: 128Mi}

@@ -57,9 +57,8 @@ argument_specs:
       addons_metrics_server:
         description:
           - Whether to run metrics-server. C(kubectl top) and the HorizontalPodAutoscaler need it.
-          - If you set it to false later, its objects are deleted.
+          - By default true with O(addons_headlamp), otherwise false. If it becomes false later, its objects are deleted.
         type: bool
-        default: false
       addons_metrics_server_replicas:
         description:
           - Number of metrics-server pods. Each runs on a master of its own. Their PodDisruptionBudget allows one to be unavailable.
@@ -88,6 +87,29 @@ argument_specs:
           - If you set it to false later, its objects are deleted.
         type: bool
         default: false
+      addons_headlamp_host:
+        description:
+          - DNS name at which Traefik serves Headlamp by HTTPS. It needs O(addons_ingress), and O(addons_ingress_certificate) for this name.
+          - If it is empty, Headlamp is not served outside the cluster.
+        type: str
+        default: ""
+      addons_headlamp_oidc_client_id:
+        description:
+          - OIDC client of Headlamp at O(addons_headlamp_host). It must be among the C(audiences) of an issuer in C(masters_authentication_config).
+          - By default the first audience of the first issuer. If it is empty, people log in only with tokens.
+        type: str
+      addons_headlamp_oidc_client_secret:
+        description:
+          - Secret of that client, if the provider demands one. A public client has none.
+        type: str
+        no_log: true
+        default: ""
+      addons_headlamp_oidc_scopes:
+        description:
+          - Scopes that Headlamp requests besides V(openid). Some providers need V(offline_access) to renew a login.
+        type: list
+        elements: str
+        default: [email, groups]
       addons_headlamp_image:
         description:
           - Headlamp image. The digest pins it. The nodes pull it from its registry, unless they import it from C(artifacts_bundle).

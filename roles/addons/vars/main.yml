@@ -8,6 +8,10 @@ __addons_headlamp_image: >-
   {{ cluster_topology.further_images.values() | selectattr('registry', 'eq', addons_headlamp_image) | map(attribute='archives') | first
   | default(addons_headlamp_image) if artifacts_bundle | default('') and __addons_image_source == 'archives' else addons_headlamp_image }}
 
+# The OIDC providers whose tokens the API servers accept.
+__addons_oidc_issuers: >-
+  {{ (masters_authentication_config | default({}) | quorate.kubernetes.as_mapping).jwt | default([], true) | map(attribute='issuer') }}
+
 # The nodes of this run, with the labels that a kubelet may not set itself, such as node-role.kubernetes.io/control-plane.
 __addons_nodes: "{{ __addons_hosts | map('extract', cluster_topology.hosts) | map('quorate.kubernetes.node_object') }}"
 __addons_node_names: "{{ __addons_hosts | map('extract', cluster_topology.hosts, 'name') }}"

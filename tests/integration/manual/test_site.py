@@ -10,18 +10,11 @@ from urllib.parse import urlencode
 
 import pytest
 
+from tests.cluster.browser import OFFLINE
 from tests.gate import moved
 from tests.manual.pages import ROOT
 
 pytestmark = pytest.mark.long
-
-OFFLINE = [
-    "--disable-quic",
-    "--no-first-run",
-    "--disable-background-networking",
-    "--disable-component-update",
-    "--disable-sync",
-]
 
 
 @pytest.fixture(scope="module")

@@ -86,10 +86,12 @@ def test_add_on_without_a_record_is_reported_and_dns_is_never_deleted(colleague)
         }
 
     colleague.host("m1").addon_records({"records": {"headlamp": ""}})
-    colleague.variables |= {"addons_headlamp": False, "addons_coredns": False}
+    colleague.variables |= {"addons_headlamp": False, "addons_metrics_server": True, "addons_coredns": False}
     run = colleague.playbook("site").ok()
     assert ("addons_remove=headlamp" in run.output, run.changed, deleted(run)) == (True, [], set())
-    assert deleted(colleague.playbook("site", "--extra-vars=addons_remove=headlamp,coredns").ok()) == {"headlamp"}
+    viewer = {"headlamp-viewer", "quorate:headlamp-viewer", "quorate:viewer", "quorate:aggregate-to-viewer"}
+    run = colleague.playbook("site", "--extra-vars=addons_remove=headlamp,coredns").ok()
+    assert deleted(run) == {"headlamp", *viewer}
     assert "addons_remove" not in colleague.playbook("site").ok().output
 
 

@@ -7,6 +7,7 @@ import re
 
 import pytest
 import yaml
+from ansible.template import trust_as_template
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CHECKS
@@ -15,7 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._mode
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _further_images
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._variable_rules import HOST_PATHS
 from tests.unit.plugins.plugin_utils._settings.test_topology import fact
-from tests.unit.roles.test_addons import ROLES, objects
+from tests.unit.roles.test_addons import ROLES, objects, templar
 
 DEFAULTS = yaml.safe_load((ROLES / "addons/defaults/main.yml").read_text(encoding="utf-8"))
 # The speaker of MetalLB serves its metrics on this port by default, so its template does not name it.
@@ -143,6 +144,21 @@ def test_copy_of_a_cluster_knows_the_account_of_the_pods_that_use_their_node(add
 @for_each_addon
 def test_directories_are_checked_like_other_paths_of_hosts(addon):
     assert set(addon.directories) <= set(HOST_PATHS)
+
+
+@pytest.mark.parametrize(
+    ("settings", "expected"),
+    [
+        ({}, False),
+        ({"addons_metrics_server": True}, True),
+        ({"addons_headlamp": True}, True),
+        ({"addons_headlamp": True, "addons_metrics_server": False}, False),
+    ],
+)
+def test_role_and_topology_agree_that_the_dashboard_brings_metrics_server(settings, expected):
+    assert templar(**settings).evaluate_expression(trust_as_template("addons_metrics_server")) == expected
+    topology = fact(**settings, addons_headlamp_image=DEFAULTS["addons_headlamp_image"])
+    assert ("metrics_server" in topology["hosts"]["m1"]["kinds"]) == expected
 
 
 def test_component_table_has_exactly_the_declared_kinds_and_packages():

@@ -18,7 +18,13 @@ from tests.templating import templar_with
 
 ROLES = Path(__file__).resolve().parents[3] / "roles"
 CA = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n"
-RBAC = {"Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"}
+ISSUERS = {
+    "jwt": [
+        {"issuer": {"url": "https://login.example.com", "audiences": ["kubernetes", "other"]}},
+        {"issuer": {"url": "https://sso.example.com", "audiences": ["dashboard"], "certificateAuthority": CA}},
+    ]
+}
+PUBLISHED = {"addons_headlamp_host": "dashboard.example.com", "masters_authentication_config": ISSUERS}
 
 
 def load(path: str) -> Any:
@@ -31,6 +37,7 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
         **load("addons/defaults/main.yml"),
         **load("addons/vars/main.yml"),
         "cluster_topology": {
+            "name": "shop",
             "has_cloud_provider": False,
             "network": NETWORK,
             "by_size": {"addons_coredns_replicas": 2},
@@ -143,12 +150,56 @@ def test_last_pod_of_coredns_stays_until_the_next_is_ready(nodes: int, unavailab
     assert deployment["spec"]["strategy"]["rollingUpdate"]["maxUnavailable"] == unavailable
 
 
+def read_headlamp_flags(**settings: Any) -> dict[str, str]:
+    _pod, container = pod_of(objects("headlamp.yml.j2", **settings))
+    return dict(argument.removeprefix("-").partition("=")[::2] for argument in container["args"])
+
+
 def test_headlamp_has_no_permissions() -> None:
-    assert not RBAC & {*objects("headlamp.yml.j2")}
-    _pod, container = pod_of(objects("headlamp.yml.j2"))
-    assert [argument for argument in container["args"] if "token" in argument] == [], (
-        "people log in with their own token"
+    things = objects("headlamp.yml.j2", **PUBLISHED)
+    pod, _container = pod_of(things)
+    [binding] = things["ClusterRoleBinding"]
+    assert "RoleBinding" not in things
+    assert pod["serviceAccountName"] not in [subject["name"] for subject in binding["subjects"]]
+    assert [name for name in read_headlamp_flags(**PUBLISHED) if "token" in name] == [], "people use their own token"
+
+
+def test_headlamp_is_routed_only_with_a_host_name_and_only_by_https() -> None:
+    assert "HTTPRoute" not in objects("headlamp.yml.j2", addons_ingress=True)
+    routes = [route["spec"] for route in objects("headlamp.yml.j2", **PUBLISHED)["HTTPRoute"]]
+    [route] = [route for route in routes if any("backendRefs" in rule for rule in route["rules"])]
+    assert [parent["sectionName"] for parent in route["parentRefs"]] == ["https"]
+
+
+@pytest.mark.parametrize(
+    ("settings", "expected"),
+    [
+        pytest.param({}, ("https://login.example.com", "kubernetes", False), id="first audience"),
+        pytest.param(
+            {"addons_headlamp_oidc_client_id": "dashboard"},
+            ("https://sso.example.com", "dashboard", True),
+            id="client of another issuer",
+        ),
+        pytest.param({"addons_headlamp_oidc_client_id": ""}, (None, None, False), id="turned off"),
+        pytest.param({"addons_headlamp_host": ""}, (None, None, False), id="no host name"),
+        pytest.param({"masters_authentication_config": {}}, (None, None, False), id="no provider"),
+        pytest.param({"masters_authentication_config": {"jwt": None}}, (None, None, False), id="removed provider"),
+    ],
+)
+def test_headlamp_uses_the_provider_of_the_cluster(settings: dict[str, Any], expected: tuple[object, ...]) -> None:
+    flags = read_headlamp_flags(**PUBLISHED | settings)
+    assert (flags.get("oidc-idp-issuer-url"), flags.get("oidc-client-id"), "oidc-ca-file" in flags) == expected
+
+
+def test_new_client_secret_restarts_headlamp_and_is_only_in_a_secret() -> None:
+    old, new = (
+        objects("headlamp.yml.j2", **PUBLISHED, addons_headlamp_oidc_client_secret=secret)
+        for secret in ("hush-1", "hush-2")
     )
+    [secret] = new.pop("Secret")
+    assert base64.b64decode(secret["data"]["client-secret"]) == b"hush-2"
+    assert "hush" not in str(new)
+    assert old["Deployment"][0]["spec"]["template"] != new["Deployment"][0]["spec"]["template"]
 
 
 @pytest.mark.parametrize("template", ["metrics-server.yml.j2", "headlamp.yml.j2"])

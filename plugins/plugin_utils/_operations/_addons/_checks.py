@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ....module_utils._problem import Problem, show_name
-from ..._settings._addon_table import BUILT_IN, EXTRA
+from ..._settings._addon_table import BUILT_IN, EXTRA, is_on_for_host
 from ..._settings._model import Inventory
 
 
@@ -29,7 +29,7 @@ def check(inventory: Inventory, *, directory: str, loader: Any) -> tuple[list[Pr
     # Most inventories have no add-ons of their own, and should not pay for loading this code.
     from . import _extra_checks
 
-    built_in = [addon.name for addon in BUILT_IN.values() if inventory.get_option(master, addon.switch)]
+    built_in = [addon.name for addon in BUILT_IN.values() if is_on_for_host(addon, inventory, master)]
     problems += _extra_checks.check_addons(extra, built_in=built_in, directory=directory)
     if problems:
         return problems, []

@@ -122,6 +122,11 @@ def _is_traefik_flag(item: Mapping[str, Any]) -> bool:
     return _TRAEFIK_FLAG.fullmatch(name) is not None and not isinstance(value, Mapping)
 
 
+def _are_scopes(value: list[str]) -> bool:
+    """Without a scope, Headlamp offers no login by OIDC."""
+    return bool(value) and all(re.fullmatch(r"[^\s,]+", scope) for scope in value)
+
+
 def _are_renewable(value: Any) -> bool:
     names = [name.strip() for name in str(value).split(",")]
     return set(names) <= {"", _pki_model.ALL, *_pki_model.COMPONENTS}
@@ -156,6 +161,10 @@ _PASSPHRASE = ValueRule("a text of at least 16 characters", lambda value: value 
 
 RULES: Mapping[str, ValueRule] = {
     "addons_coredns_replicas": _require_range("a number of pods", 1),
+    "addons_headlamp_host": ValueRule(
+        "a DNS name in lower case, such as dashboard.example.com,", lambda value: value == "" or is_domain(value)
+    ),
+    "addons_headlamp_oidc_scopes": ValueRule("a list of scopes, such as [email, groups],", _are_scopes, per_item=False),
     "addons_ingress_certificate": ValueRule(
         "the name of a Secret in kube-system", lambda value: value == "" or is_domain(value)
     ),

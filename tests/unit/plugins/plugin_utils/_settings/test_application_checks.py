@@ -1,4 +1,4 @@
-"""Settings of the add-ons for volumes, addresses and ingress that cannot work."""
+"""Settings of the add-ons for volumes, addresses, ingress and the dashboard that cannot work."""
 
 from __future__ import annotations
 
@@ -12,14 +12,24 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings impor
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._application_checks import (
     ADDRESSES,
+    AUTHENTICATION,
+    DASHBOARD_HOST,
     DIRECTORY,
+    OIDC_CLIENT,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
 from tests.unit.plugins.plugin_utils._settings._network.test_network_checks import DUAL
 from tests.unit.plugins.plugin_utils._settings.test_topology import inventory
-from tests.unit.roles.test_addons import load, templar
+from tests.unit.roles.test_addons import ISSUERS, load, templar
 
 FREE = ["192.0.2.240-192.0.2.249"]
+FLAGS = "masters_api_server_flags"
+DASHBOARD = {
+    "addons_headlamp": True,
+    "addons_ingress": True,
+    "addons_ingress_certificate": "example-tls",
+    DASHBOARD_HOST: "dashboard.example.com",
+}
 DEFAULTS = {**load("etcd/defaults/main.yml"), **load("addons/defaults/main.yml")}
 
 
@@ -44,6 +54,12 @@ def problems(**settings):
         {"hosts": {"m1": {"addons_storage": True}}},
         {"addons_ingress": True, "cluster_api_port": 443},
         {"addons_ingress": True, "cluster_api_local_port": 443, ADDRESSES: FREE},
+        DASHBOARD,
+        {DASHBOARD_HOST: "dashboard.example.com"},
+        {**DASHBOARD, AUTHENTICATION: ISSUERS, OIDC_CLIENT: "dashboard"},
+        {**DASHBOARD, AUTHENTICATION: {"anonymous": {"conditions": [{"path": "/readyz"}]}}},
+        {**DASHBOARD, AUTHENTICATION: {"anonymous": None}, FLAGS: {"anonymous-auth": False}},
+        {"addons_headlamp": True, AUTHENTICATION: {"anonymous": None}},
     ],
 )
 def test_valid_settings(settings):
@@ -93,6 +109,16 @@ def test_malformed_range(text):
         ({DIRECTORY: "/opt/quorate/volumes"}, "cluster_binaries_directory"),
         ({DIRECTORY: "/data/volumes", "hosts": {"w1": {"workers_kubelet_flags": {"root-dir": "/data/"}}}}, "root-dir"),
         ({DIRECTORY: "/data", "reset_runtime_directories": ["/data"]}, "reset_runtime_directories"),
+        ({"addons_headlamp": True, DASHBOARD_HOST: "dashboard.example.com"}, "only by HTTPS"),
+        ({**DASHBOARD, "addons_ingress": False}, "only by HTTPS"),
+        ({**DASHBOARD, "addons_ingress_certificate": ""}, "only by HTTPS"),
+        ({**DASHBOARD, AUTHENTICATION: {"anonymous": None}}, "without a login"),
+        ({**DASHBOARD, AUTHENTICATION: {"anonymous": {"conditions": None}}}, "without a login"),
+        ({**DASHBOARD, AUTHENTICATION: {"anonymous": {"conditions": []}}}, "without a login"),
+        ({**DASHBOARD, FLAGS: {"authentication-config": None}}, "without a login"),
+        ({**DASHBOARD, OIDC_CLIENT: "dashboard"}, "no tokens of this client"),
+        ({**DASHBOARD, AUTHENTICATION: ISSUERS, OIDC_CLIENT: "headlamp"}, "no tokens of this client"),
+        ({"addons_headlamp": True, AUTHENTICATION: ISSUERS, OIDC_CLIENT: "dashboard"}, "no address to return to"),
     ],
 )
 def test_one_clear_error(settings, words):

@@ -40,6 +40,11 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     **dict.fromkeys([*RETENTION_COUNTS, *FROM_ZERO], ([0, 7, 2**40], [-1, 2**63])),
     **dict.fromkeys(BATCHES, ([1, "3", "25%", "100%"], [0, -1, "0%", "101%", "two", True, None, [1, 2]])),
     "addons_coredns_replicas": ([1, 10], [0, -2, None]),
+    "addons_headlamp_host": (
+        ["", "ui.example.com"],
+        ["https://ui.example.com", "ui:443", "*.example.com", "192.0.2.1"],
+    ),
+    "addons_headlamp_oidc_scopes": ([["email"], ["email", "api://shop/read"]], [[], ["email groups"], [""]]),
     "addons_ingress_certificate": (["", "wildcard.example.com"], ["shop/tls", "TLS"]),
     "addons_ingress_flags": (
         [{"log.level": "DEBUG", "ping": None}],
