@@ -112,26 +112,26 @@ def test_missing_result_never_means_done(name, planned, step, result):
     assert run.call(run_check)["msg"].splitlines()[1:-1] == [f"m1: {step}"]
 
 
+BOTH_STEPS = ["w1: install the certificates, restart kubelet"]
+
+
 @pytest.mark.parametrize(
-    ("result", "is_done"),
+    ("differing", "phase", "survey", "missing"),
     [
-        pytest.param({"differing": [], "phase": "verify", "survey": 1}, True, id="no difference"),
-        pytest.param({"differing": ["node"], "phase": "verify", "survey": 1}, False, id="a difference"),
-        pytest.param({"differing": [], "phase": "apply", "survey": 1}, False, id="from before the changes"),
-        pytest.param(
-            {"differing": [], "phase": "verify", "survey": 0}, False, id="from an earlier stage of a rotation"
-        ),
+        pytest.param([], "verify", 1, [], id="no difference"),
+        pytest.param(["node"], "verify", 1, ["w1: restart kubelet"], id="one part differs"),
+        pytest.param(["certificates", "node"], "verify", 1, BOTH_STEPS, id="both parts differ"),
+        pytest.param([], "apply", 1, BOTH_STEPS, id="from before the changes"),
+        pytest.param([], "verify", 0, BOTH_STEPS, id="from an earlier stage of a rotation"),
     ],
 )
-def test_one_comparison_shows_all_steps_only_if_it_is_the_latest(result, is_done):
+def test_one_comparison_shows_all_steps_only_if_it_is_the_latest(differing, phase, survey, missing):
     run = Run()
     run.hosts["w1"]["workers_plan"] = {"actions": {"kubelet": "restart"}}
     run.hosts["w1"]["__pki_installed"] = {"plan": ["sign kubelet"]}
     run.plan()
-    run.hosts["w1"]["__cluster_comparison"] = result
-    assert run.call(run_check).get("msg", "").splitlines()[1:-1] == (
-        [] if is_done else ["w1: install the certificates, restart kubelet"]
-    )
+    run.hosts["w1"]["__cluster_comparison"] = {"differing": differing, "phase": phase, "survey": survey}
+    assert run.call(run_check).get("msg", "").splitlines()[1:-1] == missing
 
 
 def test_hosts_without_changes_are_not_observed_again():
