@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from . import harness
+from .test_addons import run_role
 
 ROLE = "node-role.kubernetes.io/control-plane"
 
@@ -297,6 +298,7 @@ def test_node_with_a_finalizer_is_listed_with_it(cluster: harness.Cluster) -> No
 
 
 def test_action_plugin(cluster: harness.Cluster) -> None:
+    run_role(cluster, entry="access")
     cluster.create_node("p1")
     done = cluster.run_playbook("node", name="p1", labels={"rack": "1"}, wait_ready=["p1"])
     assert (done["changed"], done["executions"], done["nodes"]) == (True, 1, ["p1"])
