@@ -20,9 +20,8 @@ from lab import platform
 from lab.cloud import Cloud
 from lab.podman import Lab
 
-from .secrets import TEST_SECRET
-
-TOKEN = TEST_SECRET
+# Not TEST_SECRET, which no process may have: both charts put the token into the environment of their program.
+TOKEN = "token-of-the-stand-in"
 LOCATION = {"id": 1, "name": "fsn1", "network_zone": "eu-central"}
 NETWORK = {"id": 1, "name": "kubernetes", "ip_range": "192.168.77.0/24"}
 ARCHITECTURE = {"amd64": "x86", "arm64": "arm"}[platform.architecture()]
