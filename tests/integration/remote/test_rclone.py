@@ -71,6 +71,16 @@ def test_huge_file_among_the_archives_is_not_read(tmp_path):
         storage.read("state/huge")
 
 
+def test_listing_ends_at_its_limit(tmp_path, monkeypatch):
+    storage = BackupStorage(str(tmp_path))
+    for number in range(2000):
+        (tmp_path / f"{number:0200}").touch()
+    assert len(storage.list_files()) == 2000
+    monkeypatch.setattr(_rclone, "MAX_OUTPUT_BYTES", 1000)
+    with pytest.raises(StorageError, match="listing of the backup storage is larger"):
+        storage.list_files()
+
+
 @pytest.mark.parametrize(
     ("path", "settings", "message"),
     [

@@ -108,6 +108,19 @@ def test_last_check_repeats_only_the_part_that_still_differs_and_fails_for_it(bu
     assert re.findall(r"item=([^)]*), in check mode\)", run.output) == ["Compare the node"]
 
 
+@pytest.mark.long
+def test_huge_template_is_refused_unread(built, tmp_path):
+    cluster = built.copy(tmp_path / "cluster")
+    template = tmp_path / "kubelet.service.j2"
+    with template.open("wb") as file:
+        file.truncate(1 << 40)
+    cluster.groups["workers"]["w0001"]["workers_kubelet_unit_template"] = str(template)
+    run = cluster.playbook("site", "--limit=w0001")
+    assert run.code != 0
+    assert f"{template} is larger than 64 MiB" in " ".join(run.output.split())
+    assert list_sent_units(run, "kubelet") == []
+
+
 def test_restart_of_a_node_has_no_task_for_hooks_drains_and_canaries_that_it_lacks(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     cluster.groups["workers"]["w0001"]["workers_kubelet_flags"] = {"v": 3}

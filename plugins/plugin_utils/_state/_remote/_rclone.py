@@ -10,13 +10,18 @@ import json
 import os
 import re
 import subprocess
+import tempfile
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import IO, Any, cast
 
+from ..._common import _local
 from . import _options
 
 MIN_VERSION = (1, 57)
 """The first version with SHA-256."""
+
+MAX_OUTPUT_BYTES = _local.MAX_FILE_BYTES + 1
+"""The reader of a file needs one more byte to tell that it is too large."""
 
 UMASK = 0o007
 """A team may share a mounted directory through its group."""
@@ -62,20 +67,41 @@ class Unavailable(StorageError):
 def run(arguments: Sequence[str], *, environment: Mapping[str, str]) -> subprocess.CompletedProcess[bytes]:
     """Run rclone with exactly this environment. The caller checks the exit code."""
     try:
-        return subprocess.run(
-            ["rclone", *arguments],
-            env=environment,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            check=False,
-            umask=UMASK,
-        )
+        with tempfile.TemporaryFile() as log:
+            process = subprocess.Popen(
+                ["rclone", *arguments],
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE,
+                stderr=log,
+                umask=UMASK,
+            )
+            output = _read_output(process)
+            log.seek(0)
+            return subprocess.CompletedProcess(arguments, process.returncode, output, log.read())
     except FileNotFoundError:
         raise Unavailable(
             "cluster_remote needs rclone on the control node. Install it, as with 'apt install rclone'."
         ) from None
     except OSError as error:
         raise Unavailable(f"rclone cannot be started: {error.strerror}.") from None
+
+
+def _read_output(process: subprocess.Popen[bytes]) -> bytes:
+    """Return what rclone has printed when it ends. Whoever can write to the storage decides how long a listing is."""
+    with process:
+        try:
+            output = cast(IO[bytes], process.stdout).read(MAX_OUTPUT_BYTES + 1)
+            if len(output) > MAX_OUTPUT_BYTES:
+                raise StorageError(
+                    f"The listing of the backup storage is larger than {MAX_OUTPUT_BYTES >> 20} MiB. "
+                    "Give the cluster a directory of its own in cluster_remote, or move other files out of it."
+                )
+            process.wait()
+        finally:
+            # It still runs only after an error or an interruption.
+            process.kill()
+    return output
 
 
 def check_version() -> None:

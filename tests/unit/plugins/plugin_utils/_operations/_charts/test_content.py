@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._local import LocalError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._charts._content import ChartContent
 
 
@@ -26,3 +27,11 @@ def test_digest_of_a_directory(name, rules, counts, tmp_path):
     (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
     (tmp_path / name).touch()
     assert (ChartContent(str(tmp_path)).digest != before) == counts
+
+
+@pytest.mark.parametrize("chart", ["", "huge"], ids=["directory", "archive"])
+def test_huge_chart_is_refused_unread(chart, tmp_path):
+    with (tmp_path / "huge").open("wb") as file:
+        file.truncate(1 << 40)
+    with pytest.raises(LocalError, match="huge is larger than 100 MiB"):
+        assert ChartContent(str(tmp_path / chart)).files
