@@ -27,7 +27,8 @@
 - name: Stop if members cannot be replaced safely
   ansible.builtin.assert:
     that: __heal_decided.decision.action != 'refuse'
-    fail_msg: "Nothing was changed. {{ __heal_decided.decision.reason }}"
+    # The hook new_spare may have ordered machines before this decision.
+    fail_msg: "No member was replaced. {{ __heal_decided.decision.reason }}"
     quiet: true
   # One decision for all hosts.
   run_once: true
