@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -13,8 +14,10 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
 from lab.versions import NEWEST
+from tests.cluster.hetzner import TOKEN
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_unchanged
+from tests.cluster.secrets import secrets_in_text
 from tests.cluster.wait import wait_until
 from tests.cluster.workload import is_ready
 from tests.manual.reader import PLAYBOOK
@@ -247,3 +250,13 @@ def test_upgrade_loses_a_machine_and_waits_for_a_new_one(reader, pool, hetzner):
 def test_pool_without_pods_shrinks_to_zero(reader, pool):
     assert pool.resize(0) == []
     run(reader, "status")
+
+
+@pytest.mark.usefixtures("hetzner")
+def test_runs_and_logs_lack_the_token_of_the_cloud(pools):
+    """The common search cannot look for it, because both charts put it into the environment of their programs."""
+    records = Path(os.environ["QUORATE_RECORDS_PATH"])
+    places = {name: (records / name).read_text(errors="replace") for name in ("output.log", "processes.txt")}
+    places["logs of m1"] = run_command(pools.host("m1"), "journalctl; find /var/log -name '*.log' -exec cat {} +")
+    assert "PLAY RECAP" in places["output.log"]
+    assert [name for name, text in places.items() if secrets_in_text(text, {"token": TOKEN})] == []
