@@ -35,6 +35,12 @@ const [path, method, body] = arguments;
 const response = await fetch(path, {method, body, headers: {"Content-Type": "application/json"}});
 return [response.status, await response.text()];
 """
+POST_AT_ONCE = """
+const [path, body, count] = arguments;
+const post = () => fetch(path, {method: "POST", body, headers: {"Content-Type": "application/json"}});
+const responses = await Promise.all(Array.from({length: count}, post));
+return responses.map(response => response.status);
+"""
 
 
 def _send(method: str, url: str, body: Any = None) -> Any:
@@ -84,6 +90,10 @@ class Browser:
         """Send a request from the page, with its cookies. Return the status and the text of the response."""
         status, text = self._run(FETCH, path, method, body and json.dumps(body))
         return status, text
+
+    def post_at_once(self, path: str, body: Any, *, count: int) -> list[int]:
+        """Send the same request from the page several times in parallel. Return the status of each response."""
+        return list(self._run(POST_AT_ONCE, path, json.dumps(body), count))
 
     def list_cookies(self) -> list[dict[str, Any]]:
         """Return the cookies of all sites and paths."""

@@ -197,6 +197,13 @@ def test_host_name_is_served_only_by_https(reader, token, visit):
         assert {(cookie["secure"], cookie["httpOnly"]) for cookie in dashboard.browser.list_cookies()} == {(True, True)}
 
 
+def test_requests_without_a_login_do_not_break_each_other(visit):
+    path = "/clusters/kubernetes/apis/authentication.k8s.io/v1/selfsubjectreviews"
+    with visit() as dashboard:
+        assert_sees_nothing(dashboard)
+        assert dashboard.browser.post_at_once(path, {"kind": "SelfSubjectReview"}, count=50) == [401] * 50
+
+
 def test_headlamp_cannot_find_services_for_a_viewer(hosts, api):
     cluster_dns = api.get("/api/v1/namespaces/kube-system/services/kube-dns")["spec"]["clusterIP"]
     process = "$(grep -slx headlamp-server /proc/[0-9]*/comm | xargs dirname)"
@@ -256,8 +263,6 @@ def test_pod_passes_the_strictest_level_of_pod_security(api, kubectl):
 
 
 def test_login_works_under_the_network_policy(reader, visit, hosts, api, kubectl):
-    if not hosts["w1"].service("kube-network-policies").is_running:
-        pytest.skip("the kernel of w1 cannot enforce NetworkPolicies")
     [pod] = api.get(f"{PODS}?labelSelector=k8s-app=headlamp")["items"]
 
     def is_open_to_others():
