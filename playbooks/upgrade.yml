@@ -1,5 +1,5 @@
 ---
-# Upgrades a running cluster: ansible-playbook -i INVENTORY quorate.kubernetes.upgrade -e cluster_version=1.37.3
+# Upgrades a running cluster: ansible-playbook -i INVENTORY quorate.kubernetes.upgrade -e cluster_version=1.37.4
 # Packages that the inventory does not name get the defaults of the collection, if these are newer.
 # It has the same stages as site, but saves a snapshot first and drains the nodes. --check prints the order and everything that prevents the upgrade.
 # Usual variables: cluster_version, upgrade_trial, upgrade_only, upgrade_batch, cluster_window_end

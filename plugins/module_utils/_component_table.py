@@ -437,7 +437,7 @@ _STATIC_ARCHIVE = "https://github.com/containerd/containerd/releases/download/v{
 PACKAGES = (
     Package(
         name="kubernetes",
-        version={"1.35": "1.35.11", "1.36": "1.36.8", "1.37": "1.37.3"},
+        version={"1.35": "1.35.11", "1.36": "1.36.8", "1.37": "1.37.4"},
         source={
             "url": "https://dl.k8s.io/v{version}/bin/linux/{architecture}/{file}",
             "checksum": "https://dl.k8s.io/v{version}/bin/linux/{architecture}/{file}.sha256",

@@ -2,7 +2,7 @@
 # Variables of the cluster. All have defaults. These are the ones that you are most likely to change.
 
 # Use quotes, so that YAML does not read it as a number.
-cluster_version: "1.37.3"
+cluster_version: "1.37.4"
 
 # These networks must not overlap with each other, with the network of the hosts, or with other networks that pods have to reach.
 cluster_pod_network: 10.244.0.0/14

@@ -9,7 +9,7 @@ cluster_domain: cluster.local
 
 # Kubernetes version. docs/reference/versions.md lists the supported minor versions.
 # The default is for a new cluster. A running one keeps its version.
-cluster_version: 1.37.3
+cluster_version: 1.37.4
 
 # Versions of other packages, to override the defaults for the Kubernetes version.
 # docs/reference/versions.md lists the packages. Quote the versions.

@@ -19,7 +19,7 @@ argument_specs:
       cluster_version:
         description: Kubernetes version. The page docs/reference/versions.md lists the supported minor versions.
         type: str
-        default: 1.37.3
+        default: 1.37.4
       cluster_versions:
         description:
           - Versions of other packages, to override the defaults for the Kubernetes version.

@@ -49,7 +49,7 @@ argument_specs:
         default: []
       upgrade_trial:
         description:
-          - A release of the next minor version of Kubernetes, such as V(1.37.3), which the control plane runs on trial.
+          - A release of the next minor version of Kubernetes, such as V(1.37.4), which the control plane runs on trial.
           - V(rollback) ends the trial, and V(complete) finishes the upgrade.
           - Only the playbook upgrade takes it, and only as an extra variable.
           - An empty value from an expression or from C(-e) is refused.
