@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ....module_utils import _component_table
@@ -25,8 +25,11 @@ GROUP_PREFIX = "quorate:issued-after:"
 NEVER = "never"
 """In place of a time, it exempts no certificate, because it sorts after each time."""
 
-USERS_PER_WEBHOOK = 500
-"""An API server refuses an expression of more than 100,000 characters."""
+MAX_LIST_CHARACTERS = 90_000
+"""For the users in one expression. An API server refuses a file with an expression of more than 100,000 characters."""
+
+REFUSAL = "{'access is revoked': true}[request.user]"
+"""An expression that always fails. The API server quotes it to the client and in its log, with the client's own name."""
 
 _KUBELET_PREFIX = "system:node:"
 _KUBELET_USER = re.compile(rf'"{_KUBELET_PREFIX}([^"]+)"')
@@ -65,11 +68,10 @@ def build_authorization_config(
         times.update(dict.fromkeys(get_node_users(host), NEVER))
     if any(user.startswith(_KUBELET_PREFIX) for user in times):
         times[LEGACY_PROXY_USER] = NEVER
-    entries = sorted(times.items())
     authorizers = []
-    for start in range(0, len(entries), USERS_PER_WEBHOOK):
-        name = f"expelled-hosts-{start}" if start else "expelled-hosts"
-        authorizers.append(_build_ban_webhook(name, dict(entries[start : start + USERS_PER_WEBHOOK]), unreachable))
+    for number, part in enumerate(_split(times)):
+        name = f"expelled-hosts-{number}" if number else "expelled-hosts"
+        authorizers.append(_build_ban_webhook(name, _build_user_condition(part), unreachable))
     authorizers += [{"type": "Node", "name": "node"}, {"type": "RBAC", "name": "rbac"}]
     return {
         "apiVersion": "apiserver.config.k8s.io/v1",
@@ -94,17 +96,38 @@ def parse_bans(text: str) -> list[_expulsion.Expulsion]:
     return [ban for name, ban in bans.items() if _PLAIN_NAME.fullmatch(name)]
 
 
-def _build_ban_webhook(name: str, times: Mapping[str, str], unreachable: str) -> dict[str, Any]:
-    """Build an authorizer that denies the requests of banned certificates, and has no opinion on others.
+def _split(times: Mapping[str, str]) -> Iterator[dict[str, str]]:
+    """Yield the users in parts, each of which fits into one expression."""
+    part: dict[str, str] = {}
+    characters = 0
+    for user, time in sorted(times.items()):
+        length = len(json.dumps({user: time}))
+        if part and characters + length > MAX_LIST_CHARACTERS:
+            yield part
+            part, characters = {}, 0
+        part[user] = time
+        characters += length
+    if part:
+        yield part
 
-    No other authorizer can do this: RBAC only allows. But a webhook with the failure policy C(Deny) denies a request
-    if its match condition fails. The condition here fails for a banned user, because it looks the user up in a map
-    without that key. The webhook itself is never called.
+
+def _build_user_condition(times: Mapping[str, str]) -> str:
+    """Return an expression that is true for these users, unless the certificate was issued after the user's time.
+
+    The API server builds the constant map once, so the cost of a request does not grow with its size.
     """
     prefix = json.dumps(GROUP_PREFIX)
     is_later = f"request.groups.exists(group, group.startsWith({prefix}) && group >= {prefix} + bans[request.user])"
-    is_banned = f"[{json.dumps(times)}].exists(bans, request.user in bans && !{is_later})"
-    failing_lookup = '{"a host that was expelled": true}[request.user]'
+    return f"[{json.dumps(times)}].exists(bans, request.user in bans && !{is_later})"
+
+
+def _build_ban_webhook(name: str, is_banned: str, unreachable: str) -> dict[str, Any]:
+    """Build an authorizer that denies the requests for which an expression is true, and has no opinion on others.
+
+    No other authorizer can do this: RBAC only allows. But a webhook with the failure policy C(Deny) denies a request
+    if one match condition fails, and none is false. The webhook itself is never called.
+    C(is_banned) must never fail, because the client would then read it, with all its names.
+    """
     return {
         "type": "Webhook",
         "name": name,
@@ -112,7 +135,7 @@ def _build_ban_webhook(name: str, times: Mapping[str, str], unreachable: str) ->
             "connectionInfo": {"type": "KubeConfigFile", "kubeConfigFile": unreachable},
             "failurePolicy": "Deny",
             "matchConditionSubjectAccessReviewVersion": "v1",
-            "matchConditions": [{"expression": f"{is_banned} && {failing_lookup}"}],
+            "matchConditions": [{"expression": is_banned}, {"expression": REFUSAL}],
             "subjectAccessReviewVersion": "v1",
             "timeout": "1s",
             "authorizedTTL": "1s",
