@@ -20,7 +20,6 @@
   import_playbook: stages/cluster_state.yml
 - name: Check the hosts and versions
   import_playbook: stages/preflight.yml
-  vars: {upgrade_minor: true}
 - name: Preview the changes, if there are plan files
   import_playbook: stages/preview.yml
 - name: Check the approved plan, and run hooks

@@ -22,6 +22,7 @@ cluster_state:
   # First the members that answer through the quorum.
   - {name: Read the etcd members, run: etcd/leader, hosts: survey.etcd, needs: survey.other_version}
   - {name: Read the cluster from the API, run: upgrade/cluster, once: survey.other_version}
+  - {name: Read the versions in pools, run: pools/read_versions, once: survey.pool_master, unless: cluster.playbook.drains}
   - {name: Read what can break the upgrade, run: upgrade/risks, once: survey.to_upgrade}
   - {name: Read the audit log, run: masters/read_audit_log, hosts: survey.masters_to_upgrade}
   - {name: Inspect the add-ons, run: addons/inspect, once: survey.masters_to_upgrade}

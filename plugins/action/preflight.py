@@ -5,17 +5,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
 from ..module_utils._problem import ERROR, NOTE, WARNING
 from ..plugin_utils._action import _base
+from ..plugin_utils._common import _ansible, _inventory_sources
 from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._plain import to_plain
 from ..plugin_utils._common._run_files import _run_folder
 from ..plugin_utils._observe._preflight import _checks
-from ..plugin_utils._observe._preflight._model import PreflightFacts, VersionChange
-from ..plugin_utils._plan._run import _run_plan
+from ..plugin_utils._observe._preflight._model import CommandLine, PreflightFacts, VersionChange
+from ..plugin_utils._plan._run import _run_plan, _upgrade_scope
 from ..plugin_utils._state._records import _memory
 
 
@@ -42,21 +44,47 @@ def _collect_facts(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -
     plan = _run_plan.load_data()
     has_other_version = plan["survey"]["other_version"]
     memory = _memory.read()
+    playbook = _run_plan.load().cluster.playbook
+    may_change_minor = playbook.upgrades or playbook.replaces_etcd
+    observations = {name: observation for name, observation in observations.items() if observation}
     return PreflightFacts(
         topology,
-        {name: observation for name, observation in observations.items() if observation},
+        observations,
         flannel_network=arguments["flannel_network"],
         restores=arguments["restores"],
         applies_inventory=bool(plan["cluster"]["playbook"]["name"]),
-        upgrades=_run_plan.load().cluster.playbook.upgrades,
-        version_change=read_version_change(topology, hostvars, minor=arguments["minor"]) if has_other_version else None,
+        upgrades=playbook.upgrades,
+        version_change=read_version_change(topology, hostvars, minor=may_change_minor) if has_other_version else None,
         witnesses={report.host: report.settings for report in memory.reports if report.host in memory.masters},
         witness_components={
             report.host: report.components for report in memory.reports if report.host in memory.masters
         },
         in_maintenance={name: topology["maintenance"][name] for name in plan["cluster"]["in_maintenance"]},
+        brings_back=playbook.brings_back,
         nodes_to_configure=() if plan["cluster"]["playbook"]["takes_out"] else plan["survey"]["nodes_to_compare"],
         rebuilds_runtime=plan["survey"]["rebuild_runtime"],
+        keep_versions=_upgrade_scope.list_hosts_that_keep_versions(_run_plan.load(), topology, observations),
+        pool_nodes=_read_pool_nodes(plan["survey"]["pool_master"], hostvars),
+        command_line=_read_command_line(hostvars),
+    )
+
+
+def _read_pool_nodes(pool_master: Sequence[str], hostvars: Mapping[str, Any]) -> list[Mapping[str, Any]]:
+    """Return the nodes that the stage cluster_state has read, without those that the run removes."""
+    nodes = _observation.find_registered(hostvars, pool_master, "__pools_before", key="nodes").get("nodes", [])
+    deleted = _observation.find_registered(hostvars, pool_master, "remove_plan", key="deleted").get("deleted", [])
+    leaving = {node["name"] for node in deleted}
+    return [node for node in to_plain(nodes) if node["name"] not in leaving]
+
+
+def _read_command_line(hostvars: Mapping[str, Any]) -> CommandLine:
+    options = _ansible.get_command_line()
+    given = options.get("extra_vars") or ()
+    return CommandLine(
+        inventory=_inventory_sources.format_options(options.get("inventory") or ()),
+        limit=str(options.get("subset") or ""),
+        variable_names=_ansible.get_extra_variable_names(hostvars) if given else (),
+        variable_files=[text for text in given if text.startswith("@")],
     )
 
 
@@ -67,7 +95,6 @@ class ActionModule(_base.LocalAction):
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "accept": {"type": "list", "elements": "str", "default": []},
         "flannel_network": {"type": "dict", "default": {}},
-        "minor": {"type": "bool", "default": False},
         "restores": {"type": "bool", "default": False},
     }
 

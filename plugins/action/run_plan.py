@@ -21,7 +21,7 @@ from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._plain import to_plain
 from ..plugin_utils._common._run_files import _journal
 from ..plugin_utils._observe._connections import _paths
-from ..plugin_utils._observe._preflight import _network_policies
+from ..plugin_utils._observe._preflight import _network_policies, _version_changes
 from ..plugin_utils._plan._rollout import _rollout_plan
 from ..plugin_utils._plan._run import (
     _decide,
@@ -335,14 +335,12 @@ class Planner:
         return dataclasses.replace(plan, removal=_model.Removal(reset=reset, dead=dead, virtual_address=masters))
 
     def postpone_upgrade(self, plan: _model.Plan) -> _model.Plan:
-        """Keep the playbook remove from going on with an upgrade, unless the hosts that stay have to change."""
+        """Decide what the playbook remove does about an unfinished upgrade."""
         hosts = self._topology["hosts"]
         removal = _observation.find_registered(self._hostvars, hosts, "remove_plan", key="deleted")
-        if removal["members"]:
-            return plan
         nodes = _observation.find_registered(self._hostvars, hosts, "remove_nodes", key="nodes")["nodes"]
-        leaving = [node["name"] for node in removal["deleted"]]
-        return _postpone.postpone_upgrade(plan, self._topology, nodes=nodes, leaving=leaving)
+        outdated = _version_changes.list_outdated_hosts(self._topology, self._collect_observations(plan.survey.hosts))
+        return _postpone.postpone_upgrade(plan, self._topology, outdated=outdated, nodes=nodes, removal=removal)
 
     def plan_maintenance(self, plan: _model.Plan) -> _model.Plan:
         """Plan the steps for the host that is taken out for maintenance, or brought back."""

@@ -101,7 +101,9 @@ def _format_command(playbook: str, task_vars: Mapping[str, Any]) -> str:
 def _describe_outdated_pods(topology: _cluster_topology.Topology | None, task_vars: Mapping[str, Any]) -> list[str]:
     """Describe the pods that the run leaves outdated, in a sentence for each reason."""
     plan = _run_plan.load()
-    if not (topology and plan.cluster.playbook.renews_pods):
+    playbook = plan.cluster.playbook
+    # A restore installs the versions of the inventory, and drains no node.
+    if not topology or not (playbook.renews_pods or playbook.replaces_etcd):
         return []
     postponed = set(plan.postponed.hosts)
     nodes = [name for name in _run_plan.without_left_out(plan.survey.nodes, task_vars) if name not in postponed]

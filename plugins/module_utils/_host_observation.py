@@ -339,6 +339,7 @@ class OptionalSections(TypedDict, total=False):
     has_full_conntrack_table: bool  # only on request
     trusted_cas: dict[str, str]  # the digest of each file of the collection in the trust store; only if there are any
     lost_address: str  # the address that etcd or kubelet is set up for; only if no interface has it
+    runc_versions: list[str]  # those that the files of containerd name; only if there are any
     token_issuers: list[str]  # of the API server, of which the first signs; only if its unit tells them
     # What the binaries of an unfinished first run take of the space below each path; only if there are any.
     binary_space: dict[str, float]

@@ -193,6 +193,7 @@ from ..module_utils._components import (
     _outdated_pods,
     _overrides,
     _reboot_observe,
+    _runc_versions,
     _runtime_damage,
     _token_issuers,
 )
@@ -287,6 +288,8 @@ def observe(params: dict[str, Any]) -> Report:
         observation["binary_space"] = used
     if "kube-apiserver" in records and (issuers := _token_issuers.observe()):
         observation["token_issuers"] = issuers
+    if "containerd" in records and (runc_versions := _runc_versions.observe()):
+        observation["runc_versions"] = runc_versions
     if _adoption_observe.needs_plain_secrets():
         observation["needs_plain_secrets"] = True
     if trusted_cas := _trust_store.observe():

@@ -15,6 +15,7 @@ description:
   - A host needs a supported architecture, Python, a correct clock, free space and kernel features. It must not run the same binaries from another
     source.
   - Some settings cannot change in an existing cluster. They are compared with the copy on each node of the play, and on the witness.
+  - Only a playbook that drains nodes, or that restores etcd, may change the version of a running host.
   - If the running versions differ from the wanted ones, the version skew policy of Kubernetes and the etcd upgrade rules are applied. Versions
     and health of hosts outside of the run come from C(upgrade_cluster) and C(etcd_cluster), if they are registered. These are results of
     M(quorate.kubernetes.cluster_info) and M(quorate.kubernetes.etcd_info).
@@ -40,11 +41,6 @@ options:
       - It is compared with C(/etc/kubernetes/flanneld/net-conf.json), which exists if flannel gets its subnets from Kubernetes.
     type: dict
     default: {}
-  minor:
-    description:
-      - Whether the run may change the Kubernetes or etcd minor version.
-    type: bool
-    default: false
 """
 
 EXAMPLES = r"""

@@ -42,7 +42,7 @@ SUBJECTS = {
     "Teams and pipelines": "cluster_plan_* cluster_hooks cluster_history_length cluster_allow_outdated_checkout cluster_lock_* pki_allow_workspace",
 }
 TEMPLATES = "*_template node_unit_templates"
-PLUMBING = "addons_flannel_store artifacts_state container_runtime_archives etcd_flannel upgrade_minor workers_network_ready_path"
+PLUMBING = "addons_flannel_store artifacts_state container_runtime_archives etcd_flannel workers_network_ready_path"
 # Many roles have these. Each suffix gets one row.
 FOLDED = ("pki_directory", "pki_passphrase")
 

@@ -48,7 +48,6 @@ GIVEN = {
     "restore": ["restore_confirmed=kubernetes"],
     # No workloads are restarted, and no user data goes to a cloud.
     "rotate_ca": ["rotate_ignore_outdated_clients=true"],
-    "upgrade": ["upgrade_minor=true"],
 }
 
 

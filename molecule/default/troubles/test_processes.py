@@ -158,7 +158,10 @@ def test_pods_with_a_former_runc_are_named_until_a_drain_has_replaced_them(
             "cluster_versions": {**variables["w2"]["cluster_versions"], "runc": new},
         }
         options, named = ("--extra-vars", json.dumps(settings)), f"still use runc {old} instead of {new}"
-        run = assert_ok(run_playbook("site", "--limit=w2", *options, inventory=inventory))
+        refused = assert_unchanged(run_playbook("site", "--limit=w2", *options, inventory=inventory))
+        assert "quorate.kubernetes.upgrade --limit w2 -e upgrade_only=runc" in refused.flat_output, refused.last_lines
+        no_drain = "--extra-vars=upgrade_drain=false"
+        run = assert_ok(run_playbook("upgrade", "--limit=w2", no_drain, *options, inventory=inventory))
         assert f"Not in effect yet: pods on w2 {named}: default/stays-" in run.flat_output, run.last_lines
         assert runc_versions(host) == {old}
         [finding] = [one for one in findings(inventory, tmp_path / "status", *options) if named in one["what"]]
@@ -169,7 +172,7 @@ def test_pods_with_a_former_runc_are_named_until_a_drain_has_replaced_them(
         assert (runc_versions(host), is_ready(), "Not in effect" in run.output) == ({new}, True, False)
     finally:
         # One run installs a version and replaces the pods.
-        back = run_playbook("site", "--limit=w2", "--extra-vars=workers_drain=true", inventory=inventory)
+        back = run_playbook("upgrade", "--limit=w2", inventory=inventory)
         versions = runc_versions(host)
         kubectl("delete", "daemonset", "stays", "--cascade=foreground")
     assert_ok(back)

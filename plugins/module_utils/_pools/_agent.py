@@ -114,11 +114,12 @@ class PoolAgent:
 
     def _report_status(self, client: _client.Client, node: _model.Node) -> None:
         applied = self._state.get("revision", "")
-        annotations = {_model.REVISION: applied}
+        versions = self._state.get("versions", {})
+        annotations = {_model.REVISION: applied, _model.VERSIONS: _model.format_versions(versions)}
         # The problem of a revision that was taken back stays, because the machine may still have a part of it.
         if applied != INCOMPLETE:
             annotations[_model.PROBLEM] = ""
-        annotations[_model.OUTDATED_PODS] = _machine.describe_outdated_pods(self._state.get("versions", {}))
+        annotations[_model.OUTDATED_PODS] = _machine.describe_outdated_pods(versions)
         if any(_model.get_annotation(node, key) != value for key, value in annotations.items()):
             self._report(client, annotations)
 
@@ -278,7 +279,7 @@ class PoolAgent:
             self._update_state(released_at=released_at)
             raise
         self._update_state(
-            revision=definition["revision"], released_at=released_at, versions=_machine.get_runtime_versions(definition)
+            revision=definition["revision"], released_at=released_at, versions=_machine.get_versions(definition)
         )
         _host.log(f"{self._state['name']} is a ready node of the pool {self._join_settings['pool']}.")
         # Python would keep the memory that this has taken.

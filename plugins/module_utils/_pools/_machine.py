@@ -120,15 +120,14 @@ def install_binaries(definition: Definition) -> None:
         digests.save()
 
 
-def get_runtime_versions(definition: Definition) -> dict[str, str]:
-    """Return the version of each package of the container runtime. Binaries are at .../PACKAGE/VERSION/NAME."""
+def get_versions(definition: Definition) -> dict[str, str]:
+    """Return the version of each package. Binaries are at .../PACKAGE/VERSION/NAME."""
     architecture = _platform.describe()["architecture"]
-    runtime_versions = {}
+    versions = {}
     for file in definition["programs"][architecture]["files"]:
         package, version = file["path"].split("/")[-3:-1]
-        if package in _outdated_pods.PACKAGES:
-            runtime_versions[package] = version
-    return runtime_versions
+        versions[package] = version
+    return versions
 
 
 def describe_outdated_pods(wanted: Mapping[str, str]) -> str:

@@ -41,6 +41,8 @@ After each restore of etcd, an agent restarts the components that have cached th
 
 # Annotations in which an agent reports about its own Node.
 REVISION = "quorate.io/revision"
+VERSIONS = "quorate.io/versions"
+"""The packages of that revision, as PACKAGE/VERSION."""
 PROBLEM = "quorate.io/problem"
 OUTDATED_PODS = "quorate.io/outdated-pods"
 """Why the pods of the node are outdated. The text completes "the pods still ..."."""
@@ -95,6 +97,14 @@ def derive_tunnel_mac(address: str) -> str:
     If a node could choose it, it could get the packets for the pods of another one.
     """
     return ":".join(f"{part:02x}" for part in (0x02, 0x70, *ipaddress.IPv4Address(address).packed))
+
+
+def format_versions(versions: Mapping[str, str]) -> str:
+    return " ".join(f"{package}/{version}" for package, version in sorted(versions.items()))
+
+
+def parse_versions(text: str) -> dict[str, str]:
+    return dict(re.findall(r"(\w+)/(\S+)", text))
 
 
 def get_label(api_object: Mapping[str, Any], key: str) -> str:

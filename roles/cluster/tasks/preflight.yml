@@ -11,7 +11,6 @@
     - name: Check the hosts, settings and versions
       quorate.kubernetes.preflight:
         accept: "{{ upgrade_accept | default([]) | quorate.kubernetes.as_list }}"
-        minor: "{{ upgrade_minor | default(false) }}"
         # The playbook restore sets it.
         restores: "{{ __cluster_restores }}"
         flannel_network: "{{ flannel_configuration if 'node' in cluster_topology.hosts[inventory_hostname].kinds else {} }}"

@@ -16,5 +16,5 @@ __maintenance_silent: >-
 __maintenance_return: >-
   when it is up again, bring it back: {{ __maintenance_command }} quorate.kubernetes.maintenance -e maintenance_bring_back={{ __maintenance_host | quote }}
 __maintenance_upgrade: >-
-  run the playbook upgrade, or site for patch versions.
+  run the playbook upgrade.
   The cluster does not run all versions of the inventory, so {{ __maintenance_host }} has come back as it was.

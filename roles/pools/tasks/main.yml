@@ -5,6 +5,7 @@
 # A step runs only if a host needs it.
 #
 #   STEP                                               HOSTS  TASK FILE          MODULES
+#   Read the versions in pools                         once   read_versions.yml  nodes_info
 #   Check that deleted pools have no nodes             once   check_deleted.yml  nodes_info
 #   Delete the pools that the inventory no longer has  once   delete.yml         nodes_info, pool_definitions, manifests
 #   Update the pools                                   once   update.yml         manifests, pool_definitions, nodes_info, summary, node, cluster_info,

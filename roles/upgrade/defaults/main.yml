@@ -23,9 +23,6 @@ upgrade_trial: ""
 # Findings of the preview that neither stop the upgrade nor warn, by the names in its report, such as release:shop/web.
 upgrade_accept: []
 
-# Whether the run may change the minor version. The playbooks upgrade and restore set it.
-upgrade_minor: false
-
 # File on the control node to which the order of the changes is written, as JSON. Empty for none.
 upgrade_plan_file: ""
 

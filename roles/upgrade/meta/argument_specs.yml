@@ -62,12 +62,6 @@ argument_specs:
         type: list
         elements: str
         default: []
-      upgrade_minor:
-        description:
-          - Whether the run may change the minor version. The playbooks upgrade and restore set it.
-          - Other playbooks refuse another minor version, because they neither drain nodes nor save a snapshot.
-        type: bool
-        default: false
       upgrade_plan_file:
         description:
           - File on the control node to which the order of the changes is written, as JSON. Empty for none.

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._components imp
     _model,
     _plan,
     _reboot_observe,
+    _runc_versions,
     _token_issuers,
 )
 from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._model import UNCHECKED_FILE
@@ -117,10 +118,7 @@ class Host(Server):
             observation["outdated_pods"] = state.get("outdated_pods", {})
         if state.get("trusted_cas"):
             observation["trusted_cas"] = state["trusted_cas"]
-        if issuers := _token_issuers.find_in_unit(state["contents"].get(_token_issuers.UNIT) or ""):
-            observation["token_issuers"] = issuers
-        if lost := _lost_address.find_in_units(state["contents"], [state["address"]]):
-            observation["lost_address"] = lost
+        observation.update(self._observe_files())
         if given.get("addons") and not self.api_problem():
             observation["addons"] = self._observe_addons()
         if asked := given.get("network"):
@@ -143,6 +141,16 @@ class Host(Server):
                 **self._observe_member(EVENTS),
             }
         return {"ansible_facts": {"host_observation": observation}}
+
+    def _observe_files(self) -> dict:
+        """The optional sections that come from the text of its files."""
+        contents = self.state["contents"]
+        sections = {
+            "token_issuers": _token_issuers.find_in_unit(contents.get(_token_issuers.UNIT) or ""),
+            "runc_versions": _runc_versions.find_in_texts(contents.get(path, "") for path in _runc_versions.FILES),
+            "lost_address": _lost_address.find_in_units(contents, [self.state["address"]]),
+        }
+        return {name: section for name, section in sections.items() if section}
 
     def _observe_reboot(self) -> dict:
         boot, record = self.boot_id({})["boot"], self.path(_reboot_observe.RECORD)

@@ -90,9 +90,10 @@ def test_older_collection_with_an_older_record_finishes_a_killed_upgrade(cluster
     assert not has(cluster, "w0001", NEW)
     (cluster.inventory / RECORD).write_text(before)
     cluster.collection = ROOT
-    cluster.playbook("site").ok()
+    assert cluster.playbook("site").code == 2
+    cluster.playbook("upgrade").ok()
     assert [has(cluster, name, NEW) for name in ("m1", "w0001")] == [True, True]
-    assert cluster.playbook("upgrade").ok().changed == []
+    assert cluster.playbook("site").ok().changed == []
 
 
 def test_master_that_is_lost_halfway_through_a_minor_upgrade_is_installed_by_upgrade(tmp_path):

@@ -75,7 +75,7 @@ def test_worker_is_not_removed_with_a_version_that_no_upgrade_has_begun(cluster,
     cluster.change(W3, dead=True)
     run = cluster.playbook("remove", f"--extra-vars=remove_hosts={W3}")
     assert run.code != 0
-    assert "wants another minor version" in run.output, run.output[-4000:]
+    assert "Only the playbook upgrade changes the version" in run.output, run.output[-4000:]
 
 
 @pytest.mark.long

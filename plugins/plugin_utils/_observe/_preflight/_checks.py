@@ -27,6 +27,7 @@ from . import (
     _token_findings,
     _trial_findings,
     _upgrade,
+    _version_changes,
 )
 from ._model import Check, PreflightFacts, combine_host_checks
 
@@ -56,6 +57,7 @@ CHECKS: tuple[Check, ...] = (
     _trial_findings.check,
     _maintenance_findings.check,
     _upgrade.check,
+    _version_changes.check,
 )
 
 

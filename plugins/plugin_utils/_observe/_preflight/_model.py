@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from ....module_utils._host_observation import Observation
@@ -32,6 +32,16 @@ class VersionChange:
 
 
 @dataclasses.dataclass(frozen=True)
+class CommandLine:
+    """What a suggested command takes over from that of the run. Values of extra variables may be secret."""
+
+    inventory: str = ""  # the options that name it
+    limit: str = ""
+    variable_names: Collection[str] = ()
+    variable_files: Sequence[str] = ()  # each with its @
+
+
+@dataclasses.dataclass(frozen=True)
 class PreflightFacts:
     """The input of all checks of the preflight.
 
@@ -47,8 +57,12 @@ class PreflightFacts:
         witnesses: the files with fixed settings of each master that the run has asked, also outside its limit.
         witness_components: the components of these masters.
         in_maintenance: the hosts that the run leaves alone, each with the time since when it is out.
+        brings_back: the host whose maintenance the run ends.
         nodes_to_configure: the nodes that get the settings of the inventory.
         rebuilds_runtime: those of them whose container runtime starts again without data.
+        keep_versions: the running hosts that the run may change, but not to other versions.
+        pool_nodes: likewise the nodes of pools, among others of the module nodes_info.
+        command_line: that of the run.
     """
 
     topology: Topology
@@ -61,8 +75,12 @@ class PreflightFacts:
     witnesses: Mapping[str, Mapping[str, str]] = dataclasses.field(default_factory=dict)
     witness_components: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
     in_maintenance: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    brings_back: str = ""
     nodes_to_configure: Sequence[str] = ()
     rebuilds_runtime: Sequence[str] = ()
+    keep_versions: Sequence[str] = ()
+    pool_nodes: Sequence[Mapping[str, Any]] = ()
+    command_line: CommandLine = CommandLine()
 
     def list_hosts_with(self, component: str) -> tuple[str, ...]:
         """Return the observed hosts and the witnesses that have a component."""

@@ -19,6 +19,7 @@ from ....module_utils._names import index_by_node_name
 from ....module_utils._problem import ERROR, NOTE, Finding, show_hosts
 from ....module_utils._version import Version
 from ..._common._facts._cluster_topology import API_COMPONENTS, Topology, get_trial_version
+from ..._settings._hosts import _maintenance
 from ..._settings._versions import _trial
 from ._model import PreflightFacts
 
@@ -50,7 +51,7 @@ def check(facts: PreflightFacts) -> Iterator[Finding]:
         return
     request = trial["request"] if trial else ""
     observations = change.observations
-    etcd = change.etcd
+    etcd = _without_leaving_members(change.etcd, topology)
     observed_versions = {name: read_running_versions(observation) for name, observation in observations.items()}
     wanted = {"kubernetes": topology["versions"]["kubernetes"], "etcd": topology["versions"]["etcd"]}
     cluster = _translate_node_names(change.cluster, topology)
@@ -70,11 +71,22 @@ def check(facts: PreflightFacts) -> Iterator[Finding]:
     reasons += check_etcd_downgrade(running, etcd=wanted["etcd"], observations=observations)
     refused_minor_changes = []
     if not change.minor or request in (_trial.BEGIN, _trial.ROLLBACK):
-        refused_minor_changes = describe_minor_changes(apply_emulation(observed_versions, topology), **wanted)
+        # The other hosts are refused for any change of a version.
+        unchecked = {name: observed_versions[name] for name in observed_versions.keys() - set(facts.keep_versions)}
+        refused_minor_changes = describe_minor_changes(apply_emulation(unchecked, topology), **wanted)
     for text in format_errors(reasons, refused_minor_changes, **wanted):
         yield Finding(ERROR, text)
+    if refused_minor_changes and facts.brings_back:
+        advice = f"upgrade leaves {facts.brings_back} alone while it is out. So first delete its line from {_maintenance.FILE}."
+        yield Finding(ERROR, advice)
     for text in find_warnings(running, cluster=cluster, hosts=set(observations), **wanted):
         yield Finding(NOTE, text)
+
+
+def _without_leaving_members(etcd: Mapping[str, Any], topology: Topology) -> dict[str, Any]:
+    """Return the result of etcd_info without the members that the run removes. They may be dead."""
+    leaving = topology.get("leaving", {})
+    return {**etcd, "members": [member for member in etcd.get("members") or [] if member["name"] not in leaving]}
 
 
 def _translate_node_names(cluster: Mapping[str, Any], topology: Topology) -> dict[str, Any]:
@@ -317,7 +329,7 @@ def check_etcd_downgrade(
     newer = [version for version in member_versions if _version.parse(version).minors_ahead_of(target) > 0]
     if not newer:
         return []
-    advice = f"and etcd can be downgraded to {target.minor_version} only while all members run. Run the playbook site first, with etcd {max(newer)}"
+    advice = f"and etcd can be downgraded to {target.minor_version} only while all members run. Run the playbook upgrade first, with etcd {max(newer)}"
     messages = []
     for name, observation in sorted(observations.items()):
         stopped = [member for member in ETCD_COMPONENTS if _is_stopped(observation, member)]

@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from ....module_utils._host_observation import Observation
 from ..._common._facts._cluster_topology import Topology, get_maintenance
 from ..._observe._connections import _paths
+from ..._observe._preflight import _version_changes
 from ..._settings._hosts import _maintenance
 from .._rollout._rollout_plan import REBOOT_HOSTS, RolloutStep
 from . import _decide, _maintenance_guards, _model
@@ -66,10 +67,11 @@ def plan_bring_back(plan: _model.Plan, topology: Topology, observations: Mapping
     is_out = host in get_maintenance(topology)
     if is_new and not is_out:
         raise MaintenanceError(f"{host} is not out for maintenance, and not set up. Run the playbook site for it.")
+    has_other_version = plan.survey.other_version or _version_changes.list_outdated_hosts(topology, observations)
     maintenance = _model.Maintenance(
         bring_back=[host],
         uncordon=[host] if host in topology["nodes"] else [],
-        applies_inventory=bool(plan.survey.rebuild_runtime) or (is_out and (is_new or not plan.survey.other_version)),
+        applies_inventory=bool(plan.survey.rebuild_runtime) or (is_out and (is_new or not has_other_version)),
     )
     survey = _limit_survey(plan.survey, topology, {host: observations[host]})
     if not maintenance.applies_inventory:

@@ -12,8 +12,8 @@ import dataclasses
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ....module_utils._pools._model import POOL
 from ..._common._facts._cluster_topology import Topology
+from ..._observe._preflight import _version_changes
 from .._rollout import _rollout_plan
 from . import _decide, _model
 
@@ -63,32 +63,45 @@ def _count_batches(plan: _model.Plan, hosts: Collection[str]) -> int:
 
 
 def postpone_upgrade(
-    plan: _model.Plan, topology: Topology, *, nodes: Sequence[Mapping[str, Any]], leaving: Collection[str]
+    plan: _model.Plan,
+    topology: Topology,
+    *,
+    outdated: Sequence[str],
+    nodes: Sequence[Mapping[str, Any]],
+    removal: Mapping[str, Any],
 ) -> _model.Plan:
-    """Let the playbook remove change no other host, if only workers leave and an upgrade is unfinished.
+    """Decide what the playbook remove does about an unfinished upgrade. Without a decision, its preflight refuses.
 
-    It would upgrade these hosts without a drain. No host that stays depends on a worker.
+    No host that stays depends on a worker. So if only workers leave, it changes no other host.
+    No upgrade finishes without all masters and members. So if a dead one leaves, it goes on itself, with drains.
 
     Args:
         plan: the plan so far.
         topology: has the wanted versions, and those that the last upgrade has recorded.
+        outdated: the hosts of the inventory that have other versions.
         nodes: as the module nodes_info returns them.
-        leaving: the names of the nodes that are deleted.
+        removal: the result of the module removal_plan.
     """
-    leaving_kinds = {kind for host in topology["leaving"].values() for kind in host["kinds"]}
-    # The inventory may no longer have a master that leaves.
-    has_master = any(MASTER_LABEL in node["labels"] for node in nodes if node["name"] in leaving)
-    if has_master or leaving_kinds & {"master", "etcd"} or not _are_versions_recorded(topology):
+    deleted = {node["name"] for node in removal["deleted"]}
+    staying = [node for node in nodes if node["name"] not in deleted]
+    hosts = [*outdated, *(node["name"] for node in staying if _version_changes.list_pool_node_changes(topology, node))]
+    if not hosts or not _are_versions_recorded(topology):
         return plan
-    pool_nodes = [node for node in nodes if POOL in node["labels"] and node["ready"] and node["name"] not in leaving]
-    version = topology["versions"]["kubernetes"]
-    hosts = [*plan.survey.other_version]
-    hosts.extend(node["name"] for node in pool_nodes if node["version"].removeprefix("v") != version)
-    if not hosts:
+
+    essential = {name for name, host in topology["leaving"].items() if {"master", "etcd"}.intersection(host["kinds"])}
+    # The inventory may no longer have a master that leaves.
+    masters = [node for node in nodes if node["name"] in deleted and MASTER_LABEL in node["labels"]]
+    if essential.intersection(plan.removal.dead) or not all(node["ready"] for node in masters):
+        playbook = dataclasses.replace(plan.cluster.playbook, drains=True, renews_pods=True)
+        return dataclasses.replace(plan, cluster=dataclasses.replace(plan.cluster, playbook=playbook))
+    if essential or masters or removal["members"]:
         return plan
     survey = _decide.without_unchanged(plan.survey, set(plan.survey.hosts))
     return dataclasses.replace(
-        plan, postponed=_model.Postponed(hosts=hosts), survey=dataclasses.replace(survey, other_version=[])
+        plan,
+        postponed=_model.Postponed(hosts=hosts),
+        survey=dataclasses.replace(survey, other_version=[]),
+        connections=_model.Connections(),
     )
 
 

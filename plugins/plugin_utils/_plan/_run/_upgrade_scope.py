@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the version, hosts and drains for which an upgrade checks what would break."""
+"""Private to quorate.kubernetes: the version, hosts and drains for which an upgrade checks what would break.
+
+Also the hosts on which other playbooks must not change a version.
+"""
 
 from __future__ import annotations
 
@@ -11,9 +14,9 @@ from collections.abc import Mapping
 from ....module_utils import _version
 from ....module_utils._host_observation import Observation
 from ..._common._facts._cluster_topology import Topology
-from ..._observe._preflight import _upgrade
+from ..._observe._preflight import _upgrade, _version_changes
 from ..._settings._versions import _trial
-from ._model import Survey
+from ._model import Plan, Survey
 
 
 def get_trial_request(topology: Topology) -> str:
@@ -53,3 +56,17 @@ def restarts_node(observation: Observation, topology: Topology) -> bool:
     is_running = all(observation["components"][name]["unit"].get("active") == "active" for name in versions)
     wanted = {**topology["versions"], "kubernetes": str(get_target(topology))}
     return is_running and _upgrade.has_other_version(versions, wanted)
+
+
+def list_hosts_that_keep_versions(plan: Plan, topology: Topology, observations: Mapping[str, Observation]) -> list[str]:
+    """Return the running hosts that the run may change, unless it may also change their versions."""
+    playbook = plan.cluster.playbook
+    # No upgrade works before a restore. The playbook heal sets up only spares, and maintenance only a drained host.
+    if playbook.drains or playbook.replaces_etcd or playbook.brings_back or plan.replacement.spares:
+        return []
+    return [
+        name
+        for name in plan.survey.to_compare
+        if name in observations
+        and _version_changes.is_set_up(observations[name], kinds=topology["hosts"][name]["kinds"])
+    ]

@@ -34,7 +34,7 @@ TOPOLOGY_NOT_YET = "{{ undef() | mandatory('cluster_topology does not exist yet'
 ONLY_A_LOOKUP = re.compile(r"""\{\{ *lookup\(['"](ansible\.builtin\.)?(file|env)['"][^{}]*\}\}\s*""")
 
 # Playbooks set these for some of their tasks. A converted value would win over that.
-SET_BY_PLAYBOOKS = ("artifacts_state", "etcd_restore_path", "pki_renew_before_days", "upgrade_minor")
+SET_BY_PLAYBOOKS = ("artifacts_state", "etcd_restore_path", "pki_renew_before_days")
 
 SIZE_REMEDY = "Look for a mistake in its indentation or its aliases. See roles/cluster/README.md#values"
 

@@ -666,7 +666,7 @@ def test_extra_variable_that_roles_would_misread_is_refused_with_its_form(playbo
 @pytest.mark.long
 def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -> None:
     known = _expressions.load_declared_variables()
-    set_by_playbooks = ("artifacts_state", "pki_renew_before_days", "upgrade_minor")
+    set_by_playbooks = ("artifacts_state", "pki_renew_before_days")
     refused = [
         name for name, spec in known.specs.items() if _empty_values.check_value(name, None, spec=spec, is_literal=True)
     ]

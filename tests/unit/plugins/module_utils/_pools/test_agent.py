@@ -42,7 +42,7 @@ def test_components_that_watch_the_api_restart_once_after_each_restore(monkeypat
 
 def test_outdated_pods_are_reported_until_they_are_gone(monkeypatch):
     files = [{"path": "/opt/quorate/runc/1.2/runc"}, {"path": "/opt/quorate/kubernetes/1.37.1/kubelet"}]
-    versions = _machine.get_runtime_versions({"programs": {name: {"files": files} for name in ("amd64", "arm64")}})
+    versions = _machine.get_versions({"programs": {name: {"files": files} for name in ("amd64", "arm64")}})
     state, running = (
         {"name": "web-1", "uid": "1", "revision": "a", "definition": {}, "versions": versions},
         ["1.1", "1.1"],
@@ -70,6 +70,8 @@ def test_outdated_pods_are_reported_until_they_are_gone(monkeypatch):
         _agent.PoolAgent().step()
         [warning] = _release_plan.describe_outdated_pods({"web-1": node})
         assert warning.startswith("Pods on web-1 still use 1.1 instead of 1.2.")
+        reported = _model.parse_versions(_model.get_annotation(node, _model.VERSIONS))
+        assert reported == {"kubernetes": "1.37.1", "runc": "1.2"}
         running.clear()
         _agent.PoolAgent().step()
     assert _release_plan.describe_outdated_pods({"web-1": node}) == []

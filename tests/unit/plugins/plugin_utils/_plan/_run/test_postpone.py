@@ -53,30 +53,62 @@ def test_estimate_counts_batches_and_not_the_control_plane():
 
 
 def node(name, label=POOL, *, version="v1.36.7", ready=True):
-    return {"name": name, "labels": {label: ""}, "version": version, "ready": ready}
+    return {"name": name, "labels": {label: "web"}, "annotations": {}, "version": version, "ready": ready}
+
+
+def plan_removal(given):
+    topology = {
+        "leaving": {"gone": {"kinds": given.get("kinds", ["node", "worker"])}},
+        "versions": {"kubernetes": "1.37.3"},
+        "recorded_versions": {"kubernetes": given.get("recorded", "1.37.3")},
+        "packages": ["kubernetes"],
+        "pools": {"web": {}},
+    }
+    survey = _model.Survey(hosts=["m1", "w2"], to_compare=["m1", "w2"])
+    return _postpone.postpone_upgrade(
+        _model.Plan(survey=survey, removal=_model.Removal(dead=given.get("dead", []))),
+        topology,
+        outdated=given.get("old", []),
+        nodes=given.get("nodes", []),
+        removal={"deleted": [{"name": "gone"}], "members": given.get("members", [])},
+    )
 
 
 @pytest.mark.parametrize(
     ("given", "left"),
     [
         pytest.param({"old": ["w2"]}, ["w2"], id="old worker"),
+        pytest.param({"old": ["w2"], "dead": ["gone"]}, ["w2"], id="dead worker leaves"),
         pytest.param({"nodes": [node("web-1"), node("web-2", version="v1.37.3")]}, ["web-1"], id="old pool node"),
         pytest.param({"nodes": [node("web-1", ready=False), node("gone")]}, [], id="dead or leaving pool node"),
         pytest.param({"old": ["w2"], "recorded": "1.36.7"}, [], id="only the inventory has changed"),
         pytest.param({"old": ["w2"], "kinds": ["master", "node"]}, [], id="master leaves"),
         pytest.param({"old": ["w2"], "kinds": ["etcd"]}, [], id="etcd node leaves"),
+        pytest.param({"old": ["w2"], "members": ["m3"]}, [], id="member leaves"),
         pytest.param({"old": ["w2"], "nodes": [node("gone", _postpone.MASTER_LABEL)]}, [], id="unlisted master"),
     ],
 )
 def test_removal_of_a_worker_leaves_an_unfinished_upgrade_alone(given, left):
-    topology = {
-        "leaving": {"gone": {"kinds": given.get("kinds", ["node", "worker"])}},
-        "versions": {"kubernetes": "1.37.3"},
-        "recorded_versions": {"kubernetes": given.get("recorded", "1.37.3")},
-    }
-    survey = _model.Survey(hosts=["m1", "w2"], to_compare=["m1", "w2"], other_version=given.get("old", []))
-    plan = _postpone.postpone_upgrade(
-        _model.Plan(survey=survey), topology, nodes=given.get("nodes", []), leaving=["gone"]
-    )
+    plan = plan_removal(given)
     assert list(plan.postponed.hosts) == left
     assert plan.survey.to_compare == ([] if left else ["m1", "w2"])
+    assert not plan.cluster.playbook.drains
+
+
+DEAD_MASTER = {"kinds": ["master", "node"], "dead": ["gone"]}
+
+
+@pytest.mark.parametrize(
+    ("given", "drains"),
+    [
+        pytest.param({**DEAD_MASTER, "old": ["w2"]}, True, id="dead master"),
+        pytest.param(
+            {"old": ["w2"], "nodes": [node("gone", _postpone.MASTER_LABEL, ready=False)]}, True, id="unlisted"
+        ),
+        pytest.param(DEAD_MASTER, False, id="no upgrade"),
+        pytest.param({**DEAD_MASTER, "old": ["w2"], "recorded": "1.36.7"}, False, id="only the inventory has changed"),
+    ],
+)
+def test_removal_of_a_dead_master_goes_on_with_an_unfinished_upgrade(given, drains):
+    plan = plan_removal(given)
+    assert (plan.cluster.playbook.drains, list(plan.postponed.hosts)) == (drains, [])
