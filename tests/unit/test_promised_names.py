@@ -14,7 +14,7 @@ from tests.cluster import releases
 from tests.gate import pages
 from tests.gate.pages import ROOT
 
-RELEASE = "4b74339d"
+RELEASE = "341e413b"
 NOT_FOR_USERS = {"architecture.md", "deprecated.md", "development-versions.md"}
 
 

@@ -44,6 +44,7 @@ RELEASES: Mapping[str, Mapping[str, Any]] = {
     "2195d259": {"etcd_snapshot_randomized_delay": DELAY},
     "ec3db900": {"etcd_snapshot_randomized_delay": DELAY},
     "4b74339d": {"etcd_snapshot_randomized_delay": DELAY},
+    "341e413b": {"etcd_snapshot_randomized_delay": DELAY},
 }
 # Later releases have the lock of the cluster, its history, and the remote.
 WITHOUT_REMOTE = ("94307ed6", "679dc41d")
@@ -51,11 +52,11 @@ WITHOUT_REMOTE = ("94307ed6", "679dc41d")
 WITH_OLDER_RUNC = ("679dc41d",)
 WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
 # With the same sandbox, their units differ from those of today only in what needs no restart.
-WITHOUT_RESTART = ("2195d259", "ec3db900", "4b74339d")
+WITHOUT_RESTART = ("2195d259", "ec3db900", "4b74339d", "341e413b")
 # Their new clusters reserve resources, so status does not advise that.
-WITH_RESERVED_RESOURCES = ("2195d259", "ec3db900", "4b74339d")
+WITH_RESERVED_RESOURCES = ("2195d259", "ec3db900", "4b74339d", "341e413b")
 # Their rotations end with a backup, so their latest snapshot has the Secret `after`.
-WITH_BACKUP_AFTER_ROTATION = ("4416c80f", "2195d259", "ec3db900", "4b74339d")
+WITH_BACKUP_AFTER_ROTATION = ("4416c80f", "2195d259", "ec3db900", "4b74339d", "341e413b")
 
 
 @dataclass(frozen=True)
@@ -203,7 +204,7 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
         assert_ok(built.run("site", f"--extra-vars={same_settings}", inventory=inventory))
     after = read_main_pids(hosts)
     assert {name: {unit: after[name][unit] for unit in units} for name, units in processes.items()} == processes
-    assert after["m1"].keys() - processes["m1"].keys() == {"pod-firewall.service"}
+    assert after["m1"].keys() == processes["m1"].keys() | {"pod-firewall.service"}
     for name, units in processes.items():
         limits = run_command(hosts[name], f"systemctl show --value --property=StartLimitIntervalUSec {' '.join(units)}")
         assert set(limits.split()) == {"0"}, name

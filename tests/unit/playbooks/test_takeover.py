@@ -27,7 +27,14 @@ from tests.company_root import make_ca
 pytestmark = pytest.mark.long
 
 # The minor version of Kubernetes that each release builds.
-RELEASES = {"04619ce2": "1.36", "4416c80f": "1.37", "2195d259": "1.37", "ec3db900": "1.37", "4b74339d": "1.37"}
+RELEASES = {
+    "04619ce2": "1.36",
+    "4416c80f": "1.37",
+    "2195d259": "1.37",
+    "ec3db900": "1.37",
+    "4b74339d": "1.37",
+    "341e413b": "1.37",
+}
 
 
 def read_default_versions(release, minor):
