@@ -173,7 +173,7 @@ root-tests: integrated-binaries ## the unit tests that need root or a program of
 	tests/gate/as_root.sh -m lab $$files $(BY_FILE) $(ARGS)
 
 .PHONY: playbook-tests
-playbook-tests: ## the unit tests of playbooks with other versions of ansible-core: ANSIBLE=2.18 (default: all)
+playbook-tests: ## the unit tests of playbooks with other versions of ansible-core: ANSIBLE=2.19 (default: all)
 	@tests/gate/with_ansible.sh "$(ANSIBLE)" $(PLAYBOOK_TESTS) $(BY_FILE) $(ARGS)
 
 .PHONY: interface-tests

@@ -1,5 +1,5 @@
 ---
-requires_ansible: ">=2.18.0"
+requires_ansible: ">=2.19.0"
 action_groups:
   # module_defaults for all modules at once: group/quorate.kubernetes.all
   all:

@@ -2,7 +2,7 @@
 release_summary: |
   The first release. It builds and operates highly available Kubernetes clusters from plain binaries and systemd units.
   It previews each change, restarts one master at a time, keeps etcd's quorum, and rolls back what does not start.
-  It works with ansible-core 2.18 to 2.22, and needs no ``ansible.cfg``.
+  It works with ansible-core 2.19 to 2.22, and needs no ``ansible.cfg``.
 major_changes:
   - Build - ``site`` builds a cluster with containerd, CRI-O or Docker, and with flannel or your own CNI. Dual stack and a virtual API address are optional.
   - Network - a run that adds hosts checks their ports and their pod network, and names what a firewall blocks.

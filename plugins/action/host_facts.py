@@ -9,6 +9,8 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
+from ansible.template import trust_as_template
+
 from ..module_utils._host import _trust_store
 from ..module_utils._host_observation import Observation
 from ..plugin_utils._action import _base, _host_action
@@ -67,7 +69,7 @@ class ActionModule(_host_action.HostAction):
     def _hash_trusted_cas(self, task_vars: Mapping[str, Any]) -> dict[str, str]:
         if _trusted_cas.VARIABLE not in task_vars:
             return {}
-        expression = _ansible.trust_as_template("{{ node_trusted_cas | quorate.kubernetes.trusted_cas }}")
+        expression = trust_as_template("{{ node_trusted_cas | quorate.kubernetes.trusted_cas }}")
         return _trust_store.compute_digests(self._templar.template(expression))
 
     def _build_options(self, purpose: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:

@@ -118,18 +118,18 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_ok(self, result: Any, **_options: Any) -> None:
         # The items of a loop were counted one by one.
-        if not _ansible.get_result_task(result).loop:
+        if not result.task.loop:
             self._count(result)
 
     v2_runner_on_failed = v2_runner_on_ok
 
     def _count(self, result: Any) -> None:
-        task = _ansible.get_result_task(result)
+        task = result.task
         name = str(task.resolved_action or task.action)
         # The actions of the collection count their executions themselves.
         if name.startswith("quorate.kubernetes.") or name.rpartition(".")[2] in ON_CONTROL_NODE:
             return
-        host = str(task.delegate_to or _ansible.get_result_host(result))
+        host = str(task.delegate_to or result.host.get_name())
         if host != "localhost" and str(task.connection).rpartition(".")[2] != "local":
             for kind in (MODULE, COMMAND):
                 _executions.record(host=host, kind=kind, name=name)

@@ -50,7 +50,7 @@ from ..plugin_utils._report import _run_report, _summary
 
 def _identify_task(result: Any) -> tuple[str, str]:
     """Return the host and the ID of the task of a result."""
-    return _ansible.get_result_host(result), _ansible.get_uuid(_ansible.get_result_task(result))
+    return result.host.get_name(), _ansible.get_uuid(result.task)
 
 
 class CallbackModule(CallbackBase):
@@ -126,43 +126,41 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_ok(self, result: Any) -> None:
         self._forget_task(result)
         # Ansible converts the values when they are read, which takes long for an observation.
-        action = _ansible.get_result_task(result).action
-        if action == "quorate.kubernetes.summary" and "absent" in _ansible.get_result_values(result):
+        action = result.task.action
+        if action == "quorate.kubernetes.summary" and "absent" in result.result:
             self._has_summary = True
-            self._left_out = set(_ansible.get_result_values(result)["absent"])
-            self._further_steps = list(_ansible.get_result_values(result)["next"])
+            self._left_out = set(result.result["absent"])
+            self._further_steps = list(result.result["next"])
         if action != "quorate.kubernetes.host_facts":
-            self._next_step = (
-                _run_report.suggest_next_step(action, _ansible.get_result_values(result)) or self._next_step
-            )
+            self._next_step = _run_report.suggest_next_step(action, result.result) or self._next_step
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         self._forget_task(result)
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
         # The result of the whole loop has no cause, and Ansible may not mark its failed items for callbacks.
-        self._failed_items.setdefault(_identify_task(result), _ansible.get_result_values(result))
+        self._failed_items.setdefault(_identify_task(result), result.result)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         failed_item = self._failed_items.get(_identify_task(result))
         self._forget_task(result)
         if not ignore_errors:
-            host = _ansible.get_result_host(result)
+            host = result.host.get_name()
             # The failure that counts is the last one, because a rescue section may have handled the earlier ones.
             self._failures.pop(host, None)
-            values = failed_item or _ansible.get_result_values(result)
+            values = failed_item or result.result
             self._failures[host] = _run_report.Failure(
                 host=host,
                 task=result.task_name,
                 message=_run_report.extract_message(values),
-                has_remedy=_run_report.has_remedy(_ansible.get_result_task(result).action, values),
+                has_remedy=_run_report.has_remedy(result.task.action, values),
                 is_unreachable=bool(_run_report.find_failed_item(values).get("unreachable")),
             )
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         self.v2_runner_on_failed(result)
-        if _ansible.get_result_task(result).action == "quorate.kubernetes.window":
-            self._ends_window.add(_ansible.get_result_host(result))
+        if result.task.action == "quorate.kubernetes.window":
+            self._ends_window.add(result.host.get_name())
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
         self._finished.set()

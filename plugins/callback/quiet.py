@@ -72,4 +72,4 @@ class CallbackModule(DefaultCallback):
             super().v2_runner_item_on_ok(result)
 
     def _is_shown(self, result: Any) -> bool:
-        return bool(_ansible.get_result_values(result).get("changed")) or _ansible.has_message(self, result)
+        return bool(result.result.get("changed")) or _ansible.has_message(self, result)

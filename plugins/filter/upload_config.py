@@ -61,7 +61,6 @@ def upload_config(
 
     environment = _container_runtime.build_proxy_environment(proxy or {})
     config = _uploads.build_config(_input, path=path, member=member, key=key, keep=int(keep), proxy=environment)
-    # Without a first line, ansible-core 2.18 would turn the text into a dictionary.
     return f"# It has the key of the members.\n{json.dumps(config, indent=2, sort_keys=True)}\n"
 
 

@@ -9,7 +9,7 @@ from .lab_command import ROOT
 
 
 def ansible_environment(version: str) -> Path:
-    """Create the environment of a version such as 2.18, if it is missing. It has the oldest Python of this machine that the version runs on."""
+    """Create the environment of a version such as 2.19, if it is missing. It has the oldest Python of this machine that the version runs on."""
     done = subprocess.run(
         [ROOT / "tests/gate/ansible_environment.sh", version], stdout=subprocess.PIPE, text=True, check=True
     )

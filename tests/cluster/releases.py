@@ -16,7 +16,7 @@ from .environments import ansible_environment
 from .lab_command import ROOT
 from .playbook import Run
 
-# The one version that all releases work with. The first fails with 2.18, and the first two fail with 2.21.
+# The one version that all releases work with. The first two fail with 2.21.
 ANSIBLE = "2.19"
 # What the user writes. All other files of an inventory come from runs.
 SOURCES = ("hosts.yml", "group_vars")

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Create a virtual environment with pytest and one version of ansible-core, such as 2.18. Print its path.
+# Create a virtual environment with pytest and one version of ansible-core, such as 2.19. Print its path.
 # usage: ansible_environment.sh VERSION
 set -eu
 

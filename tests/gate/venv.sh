@@ -1,6 +1,6 @@
 #!/bin/sh
 # Create or update a virtual environment from a requirements file. Do nothing if it is up to date.
-# python.sh chooses the interpreter and the release of ansible-core: the newest one, or that of a version such as 2.18.
+# python.sh chooses the interpreter and the release of ansible-core: the newest one, or that of a version such as 2.19.
 # usage: venv.sh FOLDER REQUIREMENTS [VERSION]
 set -eu
 

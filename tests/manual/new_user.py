@@ -82,7 +82,7 @@ def create(folder: Path, *, ansible: str = "", real: Mapping[str, str] | None = 
 
     Args:
         folder: it is empty.
-        ansible: the version of ansible-core that pip is to choose, such as 2.18. By default that of the tests.
+        ansible: the version of ansible-core that pip is to choose, such as 2.19. By default that of the tests.
         real: what stands in the lab for the addresses of the pages.
     """
     found = subprocess.run([ROOT / "tests/gate/python.sh", ansible], stdout=subprocess.PIPE, text=True, check=True)

@@ -35,7 +35,7 @@ OPTIONS = "--extra-vars=" + json.dumps(
 @pytest.fixture(scope="module")
 def run_oldest(inventory: Path) -> Callable[..., Run]:
     """A function that runs a playbook with the oldest ansible-core. The run has to succeed."""
-    environment = ansible_environment("2.18")
+    environment = ansible_environment("2.19")
 
     def run(name: str, *arguments: str) -> Run:
         with pytest.MonkeyPatch.context() as patch:

@@ -16,10 +16,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible import constants, context, template
+from ansible import constants, context
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
-from ansible.utils import unsafe_proxy
 
 
 def get_raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
@@ -239,58 +238,9 @@ def load_action(action: Any, plugin: str, *, module: str, arguments: Mapping[str
     )
 
 
-def copy_templar(templar: Any, **settings: Any) -> Any:
-    """Return a copy of a templar with other settings.
-
-    With C(jinja2_native), a copy in ansible-core 2.18 would turn null into the text "None".
-    """
-    if getattr(templar, "jinja2_native", False):
-        settings["finalize"] = template.AnsibleEnvironment().finalize
-    copy = templar.copy_with_new_env(**settings)
-    if hasattr(type(copy), "_query_lookup"):
-        # In ansible-core 2.18, lookups would get the variables of the original.
-        lookups = {"lookup": copy._lookup, "query": copy._query_lookup, "q": copy._query_lookup}
-        copy.environment.globals = {**copy.environment.globals, **lookups}
-    return copy
-
-
-def render_file(templar: Any, text: str) -> str:
-    """Render the text of a template as M(ansible.builtin.template) does."""
-    if not hasattr(templar, "evaluate_expression"):
-        # In ansible-core 2.18, the method template would turn JSON into a mapping.
-        return str(templar.do_template(text, escape_backslashes=False))
-    result = templar.template(trust_as_template(text), escape_backslashes=False)
-    return "" if result is None else str(result)
-
-
-def mark_as_literal(value: Any) -> Any:
-    """Keep Ansible from evaluating plain data as a variable. Since ansible-core 2.19, it evaluates only trusted texts."""
-    return value if hasattr(template, "trust_as_template") else unsafe_proxy.wrap_var(value)
-
-
-def get_result_host(result: Any) -> str:
-    """Return the name of the host of a result that a callback gets.
-
-    These three attributes are public since ansible-core 2.19.
-    """
-    host = getattr(result, "host", None) or result._host
-    return str(host.get_name())
-
-
-def get_result_task(result: Any) -> Any:
-    """Return the task of a result that a callback gets."""
-    return getattr(result, "task", None) or result._task
-
-
-def get_result_values(result: Any) -> Mapping[str, Any]:
-    """Return the return values of a result that a callback gets."""
-    values: Mapping[str, Any] = result.result if hasattr(result, "result") else result._result
-    return values
-
-
 def has_message(callback: Any, result: Any) -> bool:
     """Return whether a result has warnings, or values that the default callback prints, such as a message of debug."""
-    warnings = get_result_values(result).get("warnings") or getattr(result, "warnings", None)
+    warnings = result.result.get("warnings") or result.warnings
     return bool(warnings or callback._run_is_verbose(result))
 
 
@@ -316,43 +266,3 @@ def create_vault(passphrase: str) -> Any:
     A wrong passphrase raises C(AnsibleError).
     """
     return VaultLib([("default", VaultSecret(passphrase.encode()))])
-
-
-class LazyMapping(Mapping[str, Any]):
-    """A mapping for variables, of which Ansible reads only the keys that an expression names. ansible-core 2.18 would copy any other."""
-
-    __UNSAFE__ = False
-
-
-class _HostVariables(LazyMapping):
-    """The variable C(hostvars), in which one more host can be looked up."""
-
-    def __init__(self, hostvars: Mapping[str, Any], name: str) -> None:
-        self._hostvars = hostvars
-        self._name = name
-
-    def __getitem__(self, name: str) -> Any:
-        return {} if name == self._name and name not in self._hostvars else self._hostvars[name]
-
-    def __contains__(self, name: object) -> bool:
-        return name in self._hostvars
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self._hostvars)
-
-    def __len__(self) -> int:
-        return len(self._hostvars)
-
-
-def allow_unknown_host(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
-    """Return C(hostvars) for the expressions of a host that the inventory lacks.
-
-    In ansible-core 2.18, the lookup C(vars) would fail for such a host, instead of returning its C(default).
-    """
-    return hostvars if hasattr(template, "trust_as_template") else _HostVariables(hostvars, name)
-
-
-def trust_as_template(text: str) -> str:
-    """Mark a text of the collection as a template that may be evaluated. ansible-core 2.18 evaluates every text."""
-    marked: str = getattr(template, "trust_as_template", str)(text)
-    return marked

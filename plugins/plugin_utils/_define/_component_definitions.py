@@ -37,7 +37,7 @@ def render_files(entries: Iterable[Mapping[str, Any]], templates: _templates.Tem
     files = [_render_template(entry, "template", "content", templates) for entry in entries]
     for file in files:
         for key in ("content", "secret"):
-            # As M(ansible.builtin.copy) does. ansible-core 2.18 also makes data of JSON that an expression returns.
+            # As M(ansible.builtin.copy) does.
             if isinstance(file.get(key), (Mapping, list)):
                 file[key] = json.dumps(to_plain(file[key]))
     return files

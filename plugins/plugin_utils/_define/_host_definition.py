@@ -14,6 +14,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ansible.plugins.action import ActionBase
+from ansible.template import trust_as_template
 
 from .._common import _ansible
 from .._common._facts import _cluster_topology
@@ -74,7 +75,7 @@ class PartDefinition:
         self._action = action
         self._name = name
         self._variables = _build_variables(action, PARTS[name], task_vars)
-        self._expression = _ansible.trust_as_template(f"{{{{ {PARTS[name].variable} }}}}")
+        self._expression = trust_as_template(f"{{{{ {PARTS[name].variable} }}}}")
         self._unsaved: tuple[dict[str, Any], _templates.Templates] | None = None
 
     def get_arguments(self) -> dict[str, Any]:

@@ -14,7 +14,6 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from .._common import _ansible
 from .._common._plain import to_plain
 from .._settings._variables import _expressions, _references, _templates
 
@@ -43,7 +42,7 @@ def evaluate_reused(templar: Any, expression: str, variables: dict[str, Any]) ->
         # This host may not need it. If it does, the expression fails with the same error.
         with contextlib.suppress(AnsibleError, RecursionError):
             value = _evaluate(templar, text, variables)
-            # ansible-core 2.18 would evaluate a value that looks like an expression.
+            # is_plain also evaluates the items of a list or mapping, which Ansible returns unevaluated.
             if _expressions.is_plain(value):
                 variables[name] = value
 
@@ -112,5 +111,5 @@ def _evaluate_settings(templar: Any, variables: Mapping[str, Any], *, reading: s
             continue
         # If the text needs one that fails, it reports the error itself.
         with contextlib.suppress(_expressions.ExpressionError):
-            values[name] = _ansible.mark_as_literal(evaluator.evaluate_setting(name).value)
+            values[name] = evaluator.evaluate_setting(name).value
     return values

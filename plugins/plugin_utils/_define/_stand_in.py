@@ -18,18 +18,15 @@ from typing import Any
 
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible.plugins.action import ActionBase
+from ansible.template import trust_as_template
 
 from ...modules import artifacts
-from .._common import _ansible
 from .._common._facts import _cluster_topology
 from .._settings._variables import _expressions, _templates, _visible_roles
 from . import _certificate_plan, _component_definitions, _host_definition, _in_roles, _views
 
 HOST = "quorate-mark-of-host"
 """Its name in the inventory."""
-
-ROLES_WITH_HOST_ENTRY = ("adopt", "etcd", "flannel", "log_shipper", "masters", "monitoring", "pki", "workers")
-"""Each of these roles has the variable C(__ROLE_self), which is the entry of its host in the topology."""
 
 ROLES_OF_WORKERS = ("artifacts", "pki", *_visible_roles.NODE)
 
@@ -55,22 +52,8 @@ def build_unknown_variables(names: Iterable[str]) -> dict[str, Any]:
     """Define variables that the real hosts have, so that reading one is an error, even with the filter default."""
     variables: dict[str, Any] = {UNKNOWN: _views.PartialMapping({})}
     for name in names:
-        variables[name] = _ansible.trust_as_template(f"{{{{ {UNKNOWN}[{json.dumps(name)}] }}}}")
+        variables[name] = trust_as_template(f"{{{{ {UNKNOWN}[{json.dumps(name)}] }}}}")
     return variables
-
-
-def _bind_host_entries(variables: Mapping[str, Any]) -> dict[str, Any]:
-    """Give each C(__ROLE_self) its value, unless the user has redefined it.
-
-    ansible-core 2.18 would evaluate such a variable to a text, and read all keys of the entry for that.
-    """
-    entry = _cluster_topology.get_topology(variables)["hosts"][HOST]
-    bound = {}
-    for role in ROLES_WITH_HOST_ENTRY:
-        name = f"__{role}_self"
-        if variables.get(name) == _expressions.load_role_variables(role)[name]:
-            bound[name] = entry
-    return bound
 
 
 class StandIn:
@@ -110,13 +93,12 @@ class StandIn:
 
     def evaluate(self, expression: str, *, roles: tuple[str, ...] = ROLES_OF_WORKERS) -> Any:
         """Return the value that a Jinja expression has in some roles. It is given without braces."""
-        template = _ansible.trust_as_template(f"{{{{ {expression} }}}}")
+        template = trust_as_template(f"{{{{ {expression} }}}}")
         with self._refuse_unknown_values():
             return _expressions.Evaluator(self._templar, self._add_role_variables(roles)).evaluate(template).value
 
     def _add_role_variables(self, roles: tuple[str, ...]) -> dict[str, Any]:
-        variables = _in_roles.add_role_variables(self._variables, roles, extra=self._overriding)
-        return {**variables, **_bind_host_entries(variables)}
+        return _in_roles.add_role_variables(self._variables, roles, extra=self._overriding)
 
     def _evaluate_arguments(self, name: str, specification: Mapping[str, Any]) -> dict[str, Any]:
         part = _host_definition.PARTS[name]

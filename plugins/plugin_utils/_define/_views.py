@@ -14,12 +14,11 @@ from typing import Any, NamedTuple
 
 from ansible.errors import AnsibleError
 
-from .._common import _ansible
 from .._common._plain import to_plain
 from .._settings._variables import _expressions
 
 
-class _View(_ansible.LazyMapping):
+class _View(Mapping[str, Any]):
     """The base of these mappings. Their attributes are private, because Jinja would find them in place of keys."""
 
     def __len__(self) -> int:

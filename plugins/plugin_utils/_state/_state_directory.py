@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils._problem import Problem, show_hosts
-from .._common import _ansible
 from .._settings._variables import _expressions, _value_checks
 from ._records import _revision
 
@@ -34,7 +33,7 @@ def get_host_directory(variables: Mapping[str, Any], *, templar: Any) -> str:
     """
     value = variables.get("inventory_dir") or ""
     if not _expressions.is_plain(value):
-        value = _ansible.copy_templar(templar, available_variables=variables).template(value)
+        value = templar.copy_with_new_env(available_variables=variables).template(value)
     directory = str(value)
     is_pipe = directory == "/dev" or directory.startswith(("/dev/fd", "/proc/"))
     return "" if is_pipe or directory == "None" else directory

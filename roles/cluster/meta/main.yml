@@ -5,7 +5,7 @@ galaxy_info:
   description: Checks the inventory and all variables, and computes the cluster topology
   company: quorate
   license: GPL-3.0-or-later
-  min_ansible_version: "2.18"
+  min_ansible_version: "2.19"
   platforms:
     - name: GenericLinux
       versions:

@@ -3,5 +3,5 @@ galaxy_info:
   author: quorate.kubernetes contributors
   description: Prepares hosts for Kubernetes
   license: GPL-3.0-or-later
-  min_ansible_version: "2.18"
+  min_ansible_version: "2.19"
 dependencies: []

@@ -98,8 +98,6 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_ok(self, result: Any, **_options: object) -> None:
         # Results are printed only by the stdout callback, and only as far as the verbosity of the screen allows.
-        # These attributes are public since ansible-core 2.19. The scenario distributions also runs 2.18.
-        host, values = (result.host, result.result) if hasattr(result, "result") else (result._host, result._result)
-        self._display.display(f"{host.get_name()}: {json.dumps(values, default=str)}", log_only=True)
+        self._display.display(f"{result.host.get_name()}: {json.dumps(result.result, default=str)}", log_only=True)
 
     v2_runner_on_failed = v2_runner_on_skipped = v2_runner_on_unreachable = v2_runner_retry = v2_runner_on_ok

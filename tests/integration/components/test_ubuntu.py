@@ -169,7 +169,7 @@ AS_ADMIN = ["--become", "-e", "ansible_user=admin ansible_become_exe=sudo-rs"]
 
 def test_sudo_rs_works_or_names_the_remedy(ubuntu):
     result = ubuntu.play(harness.HOST_FACTS, options=[*AS_ADMIN, "-e", "ansible_become_password=lab-password"])
-    if ansible_version.startswith(("2.18.", "2.19.", "2.20.")):
+    if ansible_version.startswith(("2.19.", "2.20.")):
         assert result.code != 0
         assert "sudo.ws" in result.output
     else:

@@ -74,8 +74,7 @@ def rendered(folder: Path, **settings: str) -> dict[str, Any]:
     return {one["name"]: one for line in record.read_text(encoding="utf-8").splitlines() for one in json.loads(line)}
 
 
-def test_native_jinja_injected_facts_and_private_role_variables_change_no_component(tmp_path: Path) -> None:
-    """Only ansible-core 2.18 has two kinds of Jinja."""
+def test_injected_facts_and_private_role_variables_change_no_component(tmp_path: Path) -> None:
     collection = tmp_path / "ansible_collections/quorate/kubernetes"
     for name in ("meta", "plugins", "roles"):
         shutil.copytree(ROOT / name, collection / name)
@@ -92,9 +91,4 @@ def test_native_jinja_injected_facts_and_private_role_variables_change_no_compon
     (tmp_path / "play.yml").write_text(json.dumps([play]), encoding="utf-8")
     usual = rendered(tmp_path)
     assert {"etcd", "kube-apiserver", "kubelet", "containerd"} <= set(usual)
-    assert (
-        rendered(
-            tmp_path, ANSIBLE_JINJA2_NATIVE="true", ANSIBLE_INJECT_FACT_VARS="false", ANSIBLE_PRIVATE_ROLE_VARS="true"
-        )
-        == usual
-    )
+    assert rendered(tmp_path, ANSIBLE_INJECT_FACT_VARS="false", ANSIBLE_PRIVATE_ROLE_VARS="true") == usual

@@ -265,7 +265,6 @@ def test_roles_see_the_labels_of_a_pool(published):
 
 @pytest.mark.long
 def test_default_does_not_hide_a_fact_that_no_machine_has_yet(tmp_path):
-    # One template for the whole mapping, because ansible-core 2.18 makes a text of a single number.
     config = "{{ {'maxPods': 200 if ansible_facts.host_observation.kernel.memory | default(0) > 2**34 else 50} }}"
     code, output = run(tmp_path, {**COMMON, "workers_kubelet_config": config})
     assert code

@@ -51,9 +51,8 @@ class ManifestSource:
 
     @classmethod
     def from_text(cls, name: str, text: str) -> ManifestSource:
-        # The lookup file escapes bytes that are not UTF-8. In ansible-core 2.18, text.encode() returns a type that
-        # libyaml takes for a file.
-        return cls(name, str.encode(text, "utf-8", "surrogateescape"))
+        # The lookup file escapes bytes that are not UTF-8.
+        return cls(name, text.encode("utf-8", "surrogateescape"))
 
 
 @dataclasses.dataclass(frozen=True)

@@ -12,6 +12,7 @@ from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
+from ansible.template import trust_as_template
 
 from ..._common import _ansible
 from ..._common._formats import _jinja
@@ -168,7 +169,7 @@ def _prepare_templates(value: Any) -> Any:
         return {key: _prepare_templates(item) for key, item in value.items()}
     if isinstance(value, list):
         return [_prepare_templates(item) for item in value]
-    return _ansible.trust_as_template(value) if isinstance(value, str) else value
+    return trust_as_template(value) if isinstance(value, str) else value
 
 
 @functools.cache
@@ -190,14 +191,13 @@ def _provide_directory(value: Any) -> Any:
         value, variable="cluster_topology", attribute="directory"
     ):
         scope = "{% with cluster_topology = {'directory': " + STATE_DIRECTORY + "} %}"
-        return _ansible.trust_as_template(scope + value + "{% endwith %}")
+        return trust_as_template(scope + value + "{% endwith %}")
     return value
 
 
 def is_plain(value: Any) -> bool:
     """Return whether a value needs no templating and no decryption."""
     if isinstance(value, str):
-        # ansible-core 2.18 could evaluate such a text, also if a host has chosen it.
         return not _jinja.is_template(value)
     if isinstance(value, Mapping):
         return all(is_plain(item) for item in value.values())
@@ -315,7 +315,7 @@ class Evaluator:
         if roles not in self._templars:
             defaults = {name: _load_fallback_variables()[name] for name in load_role_variables(*roles)}
             variables = with_vars({**defaults, **self._host_variables})
-            self._templars[roles] = _ansible.copy_templar(self._templar, available_variables=variables)
+            self._templars[roles] = self._templar.copy_with_new_env(available_variables=variables)
         try:
             return to_plain(self._templars[roles].template(expression))
         except (AnsibleError, RecursionError) as error:

@@ -53,7 +53,6 @@ def make_evaluator(templar: Any, task_vars: Mapping[str, Any], own: Mapping[str,
     hostvars = task_vars["hostvars"]
     common = _ansible.get_raw_variables(hostvars, "localhost")
     extra = {name: common[name] for name in _ansible.get_extra_variable_names(hostvars) if name in common}
-    hostvars = _ansible.allow_unknown_host(hostvars, own.get("inventory_hostname", ""))
     return _expressions.Evaluator(templar, {**common, "hostvars": hostvars, **own, **extra})
 
 

@@ -13,6 +13,8 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any
 
+from ansible.template import trust_as_template
+
 from ....module_utils._problem import Problem, show, show_hosts
 from ..._common import _ansible
 from ..._common._plain import to_plain
@@ -239,7 +241,7 @@ class InventoryReader:
     def _split_task_variables(self) -> tuple[dict[str, Any], dict[str, Any]]:
         """Return the variables that the task adds to all hosts: fallbacks for the inventory, and overrides of it."""
         host_variables = _ansible.get_raw_variables(self._hostvars, self._task_vars["inventory_hostname"])
-        fallbacks = {"cluster_topology": _ansible.trust_as_template(TOPOLOGY_NOT_YET)}
+        fallbacks = {"cluster_topology": trust_as_template(TOPOLOGY_NOT_YET)}
         overrides = {}
         for name, value in self._task_vars.items():
             if name in self._play_variable_names:

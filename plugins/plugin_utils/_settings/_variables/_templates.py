@@ -17,6 +17,7 @@ from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible.template import trust_as_template
 
 from ..._common import _ansible, _local
 
@@ -114,7 +115,8 @@ class Templates:
 
     def _render(self, templar: Any, text: str, variables: dict[str, Any]) -> str:
         templar.available_variables = variables
-        return _ansible.render_file(templar, text)
+        result = templar.template(trust_as_template(text), escape_backslashes=False)
+        return "" if result is None else str(result)
 
     def _create_templar(self, directory: str) -> Any:
         search_path = [directory]
@@ -122,7 +124,7 @@ class Templates:
             search_path += [os.path.join(parent, "templates"), parent]
         # A template can also include another one as ROLE/templates/NAME, or by its absolute path.
         search_path += [str(ROLES), "/"]
-        return _ansible.copy_templar(self._action._templar, searchpath=search_path)
+        return self._action._templar.copy_with_new_env(searchpath=search_path)
 
     def _find_path(self, name: str) -> str:
         try:

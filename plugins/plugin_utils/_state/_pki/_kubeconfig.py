@@ -80,7 +80,7 @@ def render(wanted: Kubeconfig, *, certificate: str, key: str) -> str:
         ],
         "current-context": f"{wanted.common_name}@{wanted.cluster}",
     }
-    # Convert through JSON, because PyYAML rejects the string type of ansible-core 2.18.
+    # Convert through JSON, because PyYAML rejects the string types of Ansible.
     return yaml.safe_dump(json.loads(json.dumps(content)), sort_keys=False)
 
 

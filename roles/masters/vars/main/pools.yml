@@ -48,8 +48,7 @@ __masters_approver:
 # The next runs compare it with their inventory and their CAs.
 __masters_pool_record:
   path: /etc/kubernetes/pool-approver/pools.json
-  # Without the filter, ansible-core 2.18 would turn the JSON into a mapping.
-  content: "{{ ansible_facts.pki_authorities.pools.record | string }}"
+  content: "{{ ansible_facts.pki_authorities.pools.record }}"
   mode: "0600"
   restart: false
 

@@ -691,9 +691,7 @@ def test_every_empty_variable_has_its_default_in_the_roles(playbook: Playbook) -
         playbook.run({**one, "all": {"vars": given}}, playbook=play) for given in (dict.fromkeys(names), {})
     )
     assert (empty.code, unset.code) == (0, 0), empty.output + unset.output
-    # Before ansible-core 2.19, a number that a template computes is a text.
-    as_text = [{name: str(value) for name, value in run.topologies["m1"].items()} for run in (empty, unset)]
-    assert as_text[0] == as_text[1]
+    assert empty.topologies["m1"] == unset.topologies["m1"]
 
 
 def test_converted_values_are_not_printed(playbook: Playbook) -> None:

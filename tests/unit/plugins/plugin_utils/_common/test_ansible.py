@@ -21,17 +21,6 @@ IMPORT = "import json\nfrom ansible_collections.quorate.kubernetes.plugins.plugi
 ACTION = """
 from ansible.plugins.action import ActionBase
 
-def lazily_read(action):
-    read = []
-
-    class Letters(_ansible.LazyMapping):
-        __getitem__ = lambda self, key: read.append(key) or key.upper()
-        __iter__ = lambda self: iter("ab")
-        __len__ = lambda self: 2
-
-    templar = _ansible.copy_templar(action._templar, available_variables={"outer": {"letters": Letters()}})
-    return [templar.template(_ansible.trust_as_template("{{ outer.letters.b }}")), read]
-
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         line = _ansible.get_command_line()
@@ -42,20 +31,6 @@ class ActionModule(ActionBase):
             "settings": [_ansible.get_setting(name) for name in ("INVENTORY_IGNORE_PATTERNS", "COLOR_OK", "NO_SUCH_SETTING")],
             "facts": sorted(_ansible.get_fact_names(task_vars["hostvars"], task_vars["inventory_hostname"])),
             "fact": _ansible.get_fact(task_vars["hostvars"], task_vars["inventory_hostname"], "x"),
-            "files": [_ansible.render_file(self._templar, text) for text in ('{"a": {{ 1 }}, "b": null}', "{# none #}")],
-            "literal": _ansible.copy_templar(self._templar, available_variables={"a": _ansible.mark_as_literal(["{{ b }}"])}).template(
-                _ansible.trust_as_template("{{ a[0] }}")
-            ),
-            "unknown": _ansible.copy_templar(
-                self._templar, available_variables={"inventory_hostname": "nobody", "hostvars": _ansible.allow_unknown_host(task_vars["hostvars"], "nobody")}
-            ).template(
-                _ansible.trust_as_template("{{ lookup('vars', 'unset', default='none') }} {{ hostvars.b.inventory_hostname }} {{ 'nobody' in hostvars }}")
-            ),
-            "lazy": lazily_read(self),
-            "lookup": [
-                templar.template(_ansible.trust_as_template("{{ lookup('vars', 'inventory_hostname') }}"))
-                for templar in (_ansible.copy_templar(self._templar, available_variables={"inventory_hostname": "copy"}), self._templar)
-            ],
             "other": _ansible.load_action(self, "ansible.builtin.fail", module="fail", arguments={"msg": "hello"}).run(task_vars=task_vars)["msg"],
             "extra": list(_ansible.get_extra_variable_names(task_vars["hostvars"])),
             "play": sorted(_ansible.get_play_variable_names(self)),
@@ -78,8 +53,8 @@ class CallbackModule(CallbackBase):
         self.seen["plays"].append([_ansible.get_uuid(play), _ansible.get_play_hosts(play), _ansible.get_play_hosts(play, all_batches=True)])
 
     def v2_runner_on_ok(self, result):
-        task = _ansible.get_uuid(_ansible.get_result_task(result))
-        self.seen["results"].append({"host": _ansible.get_result_host(result), "task": task, **json.loads(_ansible.get_result_values(result)["seen"])})
+        task = _ansible.get_uuid(result.task)
+        self.seen["results"].append({"host": result.host.get_name(), "task": task, **json.loads(result.result["seen"])})
 
     def v2_playbook_on_stats(self, stats):
         self._display.display(json.dumps(self.seen))
@@ -209,26 +184,6 @@ def test_single_fact(seen: Any) -> None:
     assert [one["fact"] for one in seen["results"]] == [None, 1] * 2
 
 
-def test_only_named_keys_of_a_lazy_mapping_are_read(seen: Any) -> None:
-    assert seen["results"][0]["lazy"] == ["B", ["b"]]
-
-
-def test_rendered_file_stays_text(seen: Any) -> None:
-    assert seen["results"][0]["files"] == ['{"a": 1, "b": null}', ""]
-
-
-def test_literal_is_not_evaluated(seen: Any) -> None:
-    assert seen["results"][0]["literal"] == "{{ b }}"
-
-
-def test_lookup_works_for_a_host_that_the_inventory_lacks(seen: Any) -> None:
-    assert seen["results"][0]["unknown"] == "none b False"
-
-
-def test_lookups_get_the_variables_of_their_templar(seen: Any) -> None:
-    assert seen["results"][0]["lookup"] == ["copy", "a"]
-
-
 def test_origins_of_variables(seen: Any) -> None:
     assert (seen["results"][0]["extra"], seen["results"][0]["play"]) == (["extra"], ["f", "p", "t"])
 
@@ -322,7 +277,6 @@ def test_result_with_a_message(contact: Any) -> None:
 
 
 @pytest.mark.lab  # needs OpenSSH
-@pytest.mark.skipif(not _ansible.get_setting("SSH_AGENT"), reason="This version of Ansible starts no SSH agent.")
 def test_agent_that_ansible_has_started(tmp_path: Path) -> None:
     action = (
         ACTION.partition("        line =")[0]

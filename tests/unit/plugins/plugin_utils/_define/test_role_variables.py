@@ -5,22 +5,11 @@ from __future__ import annotations
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _jinja
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _stand_in
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import (
     _expressions,
     _templates,
     _visible_roles,
 )
-
-
-def test_the_stand_in_knows_each_variable_that_is_the_entry_of_the_host():
-    host_entry = _jinja.parse("{{ cluster_topology.hosts[inventory_hostname] }}")
-    names = set()
-    for role in _templates.ROLES.iterdir():
-        for name, value in _expressions.load_role_variables(role.name).items():
-            if isinstance(value, str) and _jinja.parse(value) == host_entry:
-                names.add(name)
-    assert names == {f"__{role}_self" for role in _stand_in.ROLES_WITH_HOST_ENTRY}
 
 
 def test_definition_of_a_node_has_the_roles_that_its_tasks_load():

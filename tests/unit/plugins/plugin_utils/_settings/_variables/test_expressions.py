@@ -1,6 +1,6 @@
 import pytest
+from ansible.template import trust_as_template
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
 from tests.templating import templar_with
 
@@ -18,7 +18,7 @@ def test_other_values_are_plain(value):
 
 
 def examine(name, expression, **variables):
-    variables[name] = _ansible.trust_as_template(expression)
+    variables[name] = trust_as_template(expression)
     return _expressions.Evaluator(templar_with({}), variables).examine_setting(name)
 
 
