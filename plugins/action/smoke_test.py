@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import secrets
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..module_utils._problem import ERROR, Finding
@@ -38,12 +38,22 @@ def build_cluster_arguments(topology: Topology, *, master: str, hosts: list[str]
     }
 
 
-def require_canary(pods: _model.CheckOutcome, canary: str) -> _model.CheckOutcome:
-    """Fail the check of pods if it has left out the canary. Other nodes may be too full for the test."""
-    if canary in pods.nodes or pods.findings:
+def require_one_of(pods: _model.CheckOutcome, wanted: Sequence[str]) -> _model.CheckOutcome:
+    """Fail the check of pods if it has left out all nodes that the run is about, such as a canary or those of a limit.
+
+    The master that sends the requests always takes part, so the test would pass without them.
+    """
+    if not set(wanted).isdisjoint(pods.nodes) or pods.findings:
         return pods
-    cause = "The node is NotReady, or has no room for two more pods."
-    return dataclasses.replace(pods, findings=[Finding(ERROR, "it has got no pods", cause, (canary,))])
+    if not wanted:
+        finding = Finding(ERROR, "the limit has no node", "Add a master or a worker to --limit.")
+    else:
+        cause = (
+            "The node is NotReady, has no room for two more pods, or is cordoned. "
+            "To test a cordoned node, add -e smoke_test_cordoned=true."
+        )
+        finding = Finding(ERROR, "it has got no pods", cause, tuple(wanted))
+    return dataclasses.replace(pods, findings=[finding])
 
 
 class ActionModule(_api.ApiAction):
@@ -57,10 +67,15 @@ class ActionModule(_api.ApiAction):
             outcomes = self._run_checks(task_vars)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error)}
-        subject = _cluster_topology.get_topology(task_vars)["name"]
+        topology = _cluster_topology.get_topology(task_vars)
+        subject = topology["name"]
         if canary := self._task.args.get("canary"):
             subject = f"The canary {canary}"
-            outcomes["pods"] = require_canary(outcomes["pods"], canary)
+            outcomes["pods"] = require_one_of(outcomes["pods"], [canary])
+        elif not outcomes["nodes"].findings:
+            hosts = set(task_vars["ansible_play_hosts_all"]).intersection(topology["nodes"])
+            names = sorted(topology["hosts"][host]["name"] for host in hosts)
+            outcomes["pods"] = require_one_of(outcomes["pods"], names)
         verdict = _smoke_report.format_verdict(outcomes, cluster=subject, preview=self._task.check_mode)
         self._display.display("\n".join(["", *_smoke_report.format_report(outcomes), "", verdict]))
         return {

@@ -135,6 +135,7 @@ def collect_facts(
         cut_off=tuple(_rotation_repair.find_cut_off_processes(store, topology, observations)),
         snapshot=_status_model.find_newest_snapshot_time(backup_files),
         snapshot_with_keys=_status_model.find_newest_backup_time(backup_files),
+        has_records=bool(memory.with_records),
         backup=memory.document.backup["time"],
         backup_has_keys=memory.document.backup["keys"],
         drill=_status_model.DrillState(drill["time"], drill["snapshot"], drill["begun"]),

@@ -15,6 +15,7 @@ description:
   - The field C(left_out) has the workers that have failed so far, and that the run goes on without. No other list has them.
   - The field C(has_outdated_records) is true if the cluster had newer records than the topology was computed from.
   - The field C(has_waited) is true if the run has waited for another one, and has to take the run lock again.
+  - The field C(answering_hosts) has the installed hosts that have answered when the run checked its checkout.
   - The field C(contact_report) has the lines that say why the run cannot log in to some hosts, and what helps.
   - The field C(run.earlier_hosts) has the hosts that come before this one, where a step or a play takes one after the other.
   - C(plugins/plugin_utils/_plan/_run/_model.py) describes the other fields.
@@ -57,6 +58,8 @@ class LookupModule(LookupBase):
             return [_memory.read().is_outdated]
         if terms == ["has_waited"]:
             return [_memory.read().has_waited]
+        if terms == ["answering_hosts"]:
+            return [[report.host for report in _memory.read().reports if report.certificates]]
         if terms == ["contact_report"]:
             return [_contact.add_report("")]
         if terms == ["run.earlier_hosts"]:

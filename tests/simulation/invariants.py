@@ -365,6 +365,9 @@ class Oracle:
             yield f"the run has changed {', '.join(changed)}, and has ended without any fault with {run.failure}"
         if changed and (run.is_preview or run.step.verb in ("status", "history", "diagnose")):
             yield f"a run that only reads has changed {', '.join(changed)}"
+        can_ask = run.after.ready and run.after.pki(run.step.subject)
+        if run.step.verb == "status" and outcome.code == 0 and not can_ask:
+            yield "status has ended with 0, although it could not ask the API"
         masters = run.after.listed(run.step.subject, "masters") - self._out
         if run.has_converged and not run.is_limited and (waiting := sorted(masters - run.after.ready - run.leaving)):
             yield f"the exit code is 0, but the API server of {', '.join(waiting)} is not ready"

@@ -83,11 +83,8 @@ def test_troubles_of_applications_are_named(inventory, hosts, api, kubectl, tmp_
     run, found = status(inventory, tmp_path, "--extra-vars=status_wait=120")
     assert_unchanged(assert_ok(run))
     assert [one for one in found["findings"] if one["category"] != "backups"] == []
-    assert (found["unchecked"], found["categories"]["admission"], found["categories"]["workloads"]) == (
-        [],
-        "healthy",
-        "healthy",
-    )
+    assert [one for one in found["unchecked"] if one["category"] != "backups"] == []
+    assert (found["categories"]["admission"], found["categories"]["workloads"]) == ("healthy", "healthy")
 
 
 def test_node_under_pressure_is_named(inventory, api, kubectl, variables, tmp_path, report):

@@ -343,6 +343,13 @@ def test_old_checkout_gets_the_new_keys_and_the_status(current_key, tmp_path):
     assert files_in(REMOTE) == remote
 
 
+def test_status_with_a_limit_asks_a_master():
+    assert_ok(run_playbook("status", f"--limit={WORKER}", inventory=FIRST_CONTROL_NODE))
+    report = json.loads((FIRST_CONTROL_NODE / "status/status.json").read_text(encoding="utf-8"))
+    assert (report["categories"]["api"], report["categories"]["etcd"]) == ("healthy", "healthy")
+    assert {host["state"] for host in report["hosts"] if host["name"] in MASTERS} == {"unknown"}
+
+
 def lacks_masters(folder):
     with edit(folder / "hosts.yml") as groups:
         del groups["masters"]["hosts"]["m2"], groups["masters"]["hosts"]["m3"]

@@ -13,9 +13,8 @@ from .._addons import _model, _observe
 from .._kubernetes import _client, _manifests_plan, _refused_pods
 from . import _reader
 from ._model import Symptom, get_field
-from ._reader import ProbeContext
+from ._reader import WORKLOADS, ProbeContext
 
-WORKLOADS = {"DaemonSet": _reader.DAEMON_SETS, "Deployment": _reader.DEPLOYMENTS, "StatefulSet": _reader.STATEFUL_SETS}
 MAX_ADDONS = 200
 
 SPEAKER = _manifests_plan.ObjectIdentity("apps/v1", "DaemonSet", "metallb-system", "metallb-speaker")

@@ -15,6 +15,7 @@ from .._kubernetes import _client
 from .._kubernetes._model import KubernetesObject
 from . import (
     _addons,
+    _applications,
     _cluster_dns,
     _control_plane,
     _external_dns,
@@ -78,6 +79,7 @@ PROBES = {
     _model.VOLUMES: Probe(_workloads.probe_volumes),
     _model.SIGNING_REQUESTS: Probe(_signing_requests.probe_signing_requests),
     _model.ENDED_PODS: Probe(_workloads.probe_ended_pods),
+    _model.APPLICATIONS: Probe(_applications.probe_applications, _get_subject),
     _model.WEBHOOK_PODS: Probe(_webhook_pods.probe_webhook_pods),
     _model.LATENCY: Probe(_latency.probe_latency, lambda symptom: (symptom.kind, symptom.subject)),
     _model.VOLUME_BACKUPS: Probe(_volume_backups.probe_volume_backups),

@@ -62,6 +62,7 @@ CLAIMS = Listing("/api/v1", "persistentvolumeclaims")
 DEPLOYMENTS = Listing("/apis/apps/v1", "deployments", page=500)
 STATEFUL_SETS = Listing("/apis/apps/v1", "statefulsets", page=500)
 DAEMON_SETS = Listing("/apis/apps/v1", "daemonsets", page=500)
+WORKLOADS = {"DaemonSet": DAEMON_SETS, "Deployment": DEPLOYMENTS, "StatefulSet": STATEFUL_SETS}
 CRDS = Listing("/apis/apiextensions.k8s.io/v1", "customresourcedefinitions", page=100)
 
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds where pods are stuck on their way: at their controller, the scheduler, a volume or the runtime.
 
-What an application gets wrong by itself, such as its image or a crash, is not a symptom of the cluster.
+What an application gets wrong by itself, such as its image or a crash, is left to _applications.py.
 """
 
 from __future__ import annotations

@@ -2,7 +2,9 @@
 - name: Fail if something is broken
   ansible.builtin.assert:
     that: __status_report.state != 'broken'
-    fail_msg: "{{ __status_report.cluster }} is broken. The report above says what to do.{{ lookup('quorate.kubernetes.plan', 'contact_report') }}"
+    fail_msg: >-
+      {{ __status_report.cluster }} is broken, or could not be checked.
+      The report above says what to do.{{ lookup('quorate.kubernetes.plan', 'contact_report') }}
     quiet: true
   # One verdict for the cluster.
   run_once: true

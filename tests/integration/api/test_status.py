@@ -32,6 +32,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._status import 
     _reader,
     _terminating,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _policies
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _findings,
     _parse,
@@ -218,7 +219,7 @@ def test_what_is_not_read_is_not_healthy(cluster, status, monkeypatch):
     refused = _report.build_report(
         status.facts("webhooks", "pod_creation", access=cluster.access(user="nobody", group="nobody"))
     )
-    assert (refused["state"], refused["categories"]["admission"]) == ("warning", "unknown")
+    assert (refused["state"], refused["categories"]["admission"]) == ("broken", "unknown")
     assert "forbidden" in refused["findings"][0]["what"]
     cluster.kubectl(*shlex.split(refused["findings"][0]["command"])[1:])
 
@@ -768,6 +769,85 @@ def test_pod_without_a_sandbox(cluster, status, events, cause, pod_status, state
         f"{state}: pods get no sandbox on w2, such as default/web: {cause}"
     ] * bool(state)
     assert all(cause in output for output in status.outputs)
+
+
+def set_pods(status, app, *, ready):
+    """Report for the pods of an application what their kubelet would."""
+    waiting = {"waiting": {"reason": "CrashLoopBackOff", "message": "back-off 10s"}}
+    container = {"name": "web", "image": "web", "imageID": "", "ready": ready, "restartCount": 1}
+    condition = {"type": "Ready", "status": str(ready), "lastTransitionTime": moment()}
+    pod_status = {
+        "phase": "Running",
+        "conditions": [condition],
+        "containerStatuses": [{**container, "state": {"running": {}} if ready else waiting}],
+    }
+
+    def list_pods():
+        return status.cluster.api.get(PODS, query={"labelSelector": f"app={app}"})["items"]
+
+    harness.wait_for(list_pods, description=f"the pods of {app}")
+    for pod in list_pods():
+        status.cluster.patch(f"{PODS}/{pod['metadata']['name']}/status", {"status": pod_status})
+
+
+def test_application_without_a_ready_pod_is_a_warning(status):
+    apps = "/apis/apps/v1/namespaces/default"
+    deployment(status, "web")
+    status.create(f"{apps}/statefulsets", workload("db"))
+    status.create(PODS, {"metadata": {"name": "bare", "labels": {"app": "bare"}}, "spec": SPEC})
+    owner = {"apiVersion": "example.com/v1", "kind": "Queue", "name": "mail", "uid": "1", "controller": True}
+    for name in ("mail-1", "mail-2"):
+        metadata = {"name": name, "labels": {"app": name}, "ownerReferences": [owner]}
+        status.create(PODS, {"metadata": metadata, "spec": SPEC})
+    # These are not meant to be ready.
+    idle = workload("idle")
+    status.create(f"{apps}/deployments", {**idle, "spec": {**idle["spec"], "replicas": 0}})
+    status.create(PODS, {"metadata": {"name": "task"}, "spec": {**SPEC, "restartPolicy": "OnFailure"}})
+    status.create(PODS, {"metadata": {"name": "gated"}, "spec": {**SPEC, "schedulingGates": [{"name": "later"}]}})
+
+    for app in ("web", "db", "bare", "mail-1", "mail-2"):
+        set_pods(status, app, ready=False)
+    subjects = {symptom.subject for symptom in status.facts("applications").api.symptoms["applications"].symptoms}
+    assert subjects == {"Deployment default/web", "StatefulSet default/db", "Pod default/bare", "Queue default/mail"}
+    [found] = status("applications")
+    assert found.startswith("warning: no pod of ")
+    assert found.endswith("is ready: container web: CrashLoopBackOff: back-off 10s")
+    assert "CrashLoopBackOff" in status.outputs[0]
+
+    for app in ("web", "db", "bare", "mail-2"):
+        set_pods(status, app, ready=True)
+    status.until(lambda found: not found, "applications")
+
+
+def test_daemon_set_counts_only_if_a_node_should_run_it(cluster, status):
+    path = "/apis/apps/v1/namespaces/default/daemonsets"
+    agent = workload("agent")
+    del agent["spec"]["replicas"]
+    status.create(path, agent)
+    assert status("applications") == []
+    cluster.patch(f"{path}/agent/status", {"status": {"desiredNumberScheduled": 2}})
+    assert status("applications") == [
+        "warning: no pod of DaemonSet default/agent is ready: its controller has started none"
+    ]
+
+
+def test_applications_that_a_copy_holds_are_one_warning_with_the_release(cluster, status):
+    for key, value in _policies.build_hold(["kube-system/"], created=moment()).items():
+        plural = key.split("/")[-2]
+        status.create(f"{ADMISSION}/{plural}", json.loads(value))
+    bound = {"metadata": {"name": "bound"}, "spec": {**SPEC, "nodeName": "w1"}}
+    harness.wait_for(
+        lambda: cluster.api.request(f"{PODS}?dryRun=All", method="POST", body=bound).status != 201,
+        description="the policy",
+    )
+    status.start("kube-scheduler")
+    cluster.patch("/api/v1/nodes/w1/status", {"status": {"allocatable": {"cpu": "2", "memory": "1Gi", "pods": "9"}}})
+    for name in ("web", "shop"):
+        deployment(status, name)
+    [found] = status.until(
+        lambda found: [one.what.endswith(_policies.RELEASE_COMMAND) for one in found] == [True], "applications"
+    )
+    assert found.startswith("warning: no pod of Deployment default/shop, Deployment default/web is ready")
 
 
 def test_pods_without_a_node(cluster, status):

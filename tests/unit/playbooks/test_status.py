@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 from collections.abc import Mapping
@@ -16,6 +17,7 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status._observe import PROBES
 from tests import observations
+from tests.bench.played.cluster import Cluster
 
 ROOT = Path(__file__).resolve().parents[3]
 MASTERS, WORKERS = ("m1", "m2", "m3"), ("w1", "w2")
@@ -205,7 +207,15 @@ def test_run_with_a_limit_fails_too(status: Status) -> None:
     )
     assert code == 2, output
     assert "nodes         kubelet has failed on w1" in output
-    assert status.calls == ["w1 host_facts"]
+    assert status.calls == ["m1 cluster_info", "w1 host_facts"]
+    assert (status.report["categories"]["api"], status.report["categories"]["etcd"]) == ("healthy", "healthy")
+
+
+def test_master_that_is_not_built_yet_does_not_ask(status: Status) -> None:
+    """It has no certificate for etcd."""
+    code, output = status.run({"m1 host_facts": [observation([])]})
+    assert code == 0, output
+    assert [call for call in status.calls if not call.endswith("host_facts")] == ["m2 cluster_info"]
 
 
 def test_run_waits_until_nothing_is_broken(status: Status) -> None:
@@ -264,3 +274,25 @@ def test_hardening_that_is_off_is_only_noted(tmp_path: Path) -> None:
         'off on "pool web": pods have no process limit, because of workers_kubelet_config.podPidsLimit.',
         "not checked on m1, m2, m3, because etcd_flags cannot be computed.",
     ]
+
+
+@pytest.mark.long
+def test_played_cluster_is_asked_with_any_limit_and_only_with_its_pki(tmp_path: Path) -> None:
+    played = Cluster(tmp_path)
+    [worker] = played.add_workers(1)
+    played.playbook("site").ok()
+
+    def read_report() -> dict[str, Any]:
+        return dict(json.loads((played.inventory / "status/status.json").read_text(encoding="utf-8")))
+
+    played.change("m1", dead=True)
+    run = played.playbook("status", f"--limit={worker}")
+    assert [host for host, module, _arguments in run.calls if module == "cluster_info"] == ["m2"]
+    assert (run.code, read_report()["categories"]["etcd"]) == (2, "broken"), run.output
+
+    played.change("m1", dead=False)
+    shutil.rmtree(played.inventory / "pki")
+    run = played.playbook("status")
+    findings = {finding["check"]: finding for finding in read_report()["findings"]}
+    assert (run.code, findings["checkout"]["state"]) == (2, "broken"), run.output
+    assert findings["backups"]["what"].startswith("this control node has no backup")

@@ -63,6 +63,7 @@ HISTORIES = {
         [("status", OK, seen("old", folder="old")), ("site", OK, seen("old", folder="other"))],
         [5],
     ),
+    "status passes without pki": ([("status", OK, seen("old"))], [6]),
     "refused run changes a host": ([("site", FAILED, seen("new"))], [6]),
     "preview changes the remote": ([("site --check", OK, seen("old", remote=backup("old", "old")))], [6]),
     "killed run does not finish": ([("site killed=m1:1", KILLED, seen("old")), ("site", FAILED, seen("old"))], [7]),

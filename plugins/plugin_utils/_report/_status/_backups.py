@@ -17,12 +17,17 @@ from ._terms import BACKUPS, DAY, format_days, format_playbook, format_ssh
 
 UPLOAD_SECONDS = 3600
 """How long a new snapshot may wait for its upload."""
+BACKUP_SECONDS = 3600
+"""How long a backup may take from its snapshot to its record."""
 
 
 def check_backups(facts: ClusterFacts) -> Iterator[Finding]:
     command = format_playbook(facts, "backup")
     # These problems overlap, so only the first one is reported.
-    for find_problem in (_find_storage_problem, _find_snapshot_problem, _find_record_problem):
+    finders = [_find_storage_problem, _find_snapshot_problem, _find_record_problem]
+    if not facts.has_records and not facts.topology.get("remote"):
+        finders = [_find_local_problem]
+    for find_problem in finders:
         what = find_problem(facts)
         if what:
             yield Finding(WARNING, what, command, category=BACKUPS)
@@ -30,6 +35,25 @@ def check_backups(facts: ClusterFacts) -> Iterator[Finding]:
     if facts.backup and not facts.backup_has_keys:
         what = "the last backup has no CAs and keys, so nobody could read its Secrets"
         yield Finding(WARNING, what, f"With pki_archive_passphrase set: {command}", category=BACKUPS)
+
+
+def _find_local_problem(facts: ClusterFacts) -> str:
+    """Judge the files of this control node, which say nothing about the backups of others."""
+    others = "Another control node may have one, but the records of the cluster could not be read"
+    if not facts.snapshot_with_keys:
+        return f"this control node has no backup. {others}"
+    age = facts.now - facts.snapshot_with_keys
+    if age > facts.settings.backup_days * DAY:
+        return f"this control node has no backup of the last {format_days(age)}. {others}"
+    return ""
+
+
+def list_unchecked(facts: ClusterFacts) -> Iterator[tuple[str, str]]:
+    """Name what only the records tell, or only the files of another control node."""
+    if not facts.has_records:
+        yield BACKUPS, "drills (the records of the cluster could not be read)"
+    elif not facts.topology.get("remote") and facts.backup > facts.snapshot + BACKUP_SECONDS:
+        yield BACKUPS, "the files of the last backup (the cluster has recorded it, but it is not on this control node)"
 
 
 def _find_storage_problem(facts: ClusterFacts) -> str:

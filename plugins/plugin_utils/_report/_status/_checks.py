@@ -105,7 +105,12 @@ CHECKS = (
         _control_plane.check_events_etcd,
         "Run `site` or `maintain_etcd`.",
     ),
-    Check("api_servers", "Is each API server ready?", _control_plane.check_api_servers, "Read the state of its unit."),
+    Check(
+        "api_servers",
+        "Can the API be queried, and is each API server ready?",
+        _control_plane.check_api_servers,
+        "Read the state of its unit, or give the run the right `pki` and its passphrase.",
+    ),
     Check(
         "virtual_address",
         "Does exactly one master hold the virtual address?",
@@ -267,6 +272,12 @@ CHECKS = (
         "Can Deployments, StatefulSets and DaemonSets create their pods?",
         _workloads.check_controllers,
         "Raise the quota, or correct what is refused.",
+    ),
+    Check(
+        "applications",
+        "Does each application have a ready pod?",
+        _workloads.check_applications,
+        "Describe its pod, and read its log. Scale a workload that is not needed to zero.",
     ),
     Check(
         "terminating",

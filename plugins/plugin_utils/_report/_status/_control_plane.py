@@ -14,7 +14,7 @@ from ....module_utils._status import _model as _probes
 from ..._state._etcd_data import _recovery_plan
 from . import _symptoms
 from ._model import ClusterFacts
-from ._terms import API, ETCD, format_playbook, format_ssh, group_hosts
+from ._terms import API, ETCD, KEYS, format_playbook, format_ssh, group_hosts
 
 
 def describe_fault_tolerance(facts: ClusterFacts) -> str:
@@ -34,7 +34,9 @@ def check_etcd(facts: ClusterFacts) -> Iterator[Finding]:
         return
     yield from _check_members(facts, journal_command)
     for alarm in facts.etcd.alarms:
-        yield Finding(ERROR, f"there is the alarm {alarm}", format_playbook(facts, "maintain_etcd"), category=ETCD)
+        # With an alarm, etcd refuses the writes of the API.
+        command = format_playbook(facts, "maintain_etcd")
+        yield Finding(ERROR, f"there is the alarm {alarm}", command, category=ETCD, also=(API,))
     if not facts.etcd.leader:
         yield Finding(ERROR, "there is no leader", journal_command, category=ETCD)
     percent_used = {member.name: 100 * member.size / member.quota for member in facts.etcd.members if member.quota}
@@ -67,9 +69,9 @@ def _check_database_size(facts: ClusterFacts, percent_used: Mapping[str, float],
 
 def _report_unreachable_etcd(facts: ClusterFacts, command: str) -> Iterator[Finding]:
     members = set(facts.topology["etcd"])
-    # An API server is ready only if etcd has quorum. With --limit, the run may have no member.
+    # An API server is ready only if etcd has quorum. With --limit, the run may have observed no member.
     if facts.api.is_ready or members.isdisjoint(facts.hosts):
-        yield Finding(WARNING, f"the members could not be queried: {facts.etcd.problem}", command, category=ETCD)
+        yield Finding(ERROR, f"the members could not be queried: {facts.etcd.problem}", command, category=ETCD)
     elif recovery := _find_recovery(facts):
         yield recovery
     elif not members.issubset(facts.get_broken_hosts(ETCD)):
@@ -138,23 +140,30 @@ def _has_events_member(facts: ClusterFacts, name: str) -> bool:
 
 
 def check_api_servers(facts: ClusterFacts) -> Iterator[Finding]:
+    """Report API servers that are not ready. An API that cannot be queried is an error too, whatever the cause."""
     if facts.is_locked_out:
+        return  # The check of the checkout has the error and its remedy.
+    if facts.api.lacks_certificate:
+        what = f"no API server could be queried, because pki issues no client certificate: {facts.api.problem}"
+        remedy = f"When pki can sign, such as with the right pki_passphrase: {format_playbook(facts, 'status')}"
+        yield Finding(ERROR, what, remedy, category=KEYS)
         return
-    reported = facts.get_broken_hosts(API)
-    masters = set(facts.topology["masters"])
+
+    masters = facts.topology["masters"]
     unit_status = "systemctl status kube-apiserver"
-    if facts.api.problem and not masters.issubset(reported):
-        # With --limit, the run may have no master.
-        severity = WARNING if masters.isdisjoint(facts.hosts) else ERROR
-        what = f"no API server could be queried: {facts.api.problem}"
-        yield Finding(severity, what, format_ssh(facts, masters, unit_status), category=API)
-    for name, server in facts.api.servers.items():
-        if name in masters and server.cause and name not in reported:
-            what = f"the API server of {name} is not ready: {server.cause}"
-            yield Finding(ERROR, what, format_ssh(facts, [name], unit_status), (name,), category=API)
+    unreported = set(masters) - facts.get_broken_hosts(API)
+    not_ready = {name: server for name, server in facts.api.servers.items() if server.cause and name in unreported}
+    for name, server in not_ready.items():
+        what = f"the API server of {name} is not ready: {server.cause}"
+        yield Finding(ERROR, what, format_ssh(facts, [name], unit_status), (name,), category=API)
+
+    is_explained = bool(not_ready) or (API in facts.broken and not unreported)
     if facts.api.is_ready:
         for line in facts.api.unread:
-            yield Finding(WARNING, f"not readable: {line}", format_playbook(facts, "site"), category=API)
+            yield Finding(ERROR, f"not readable: {line}", _symptoms.READINESS_COMMAND, category=API)
+    elif not is_explained:
+        what = f"no API server could be queried: {facts.api.problem or 'none is ready'}"
+        yield Finding(ERROR, what, format_ssh(facts, masters, unit_status), category=API)
 
 
 def check_virtual_address(facts: ClusterFacts) -> Iterator[Finding]:

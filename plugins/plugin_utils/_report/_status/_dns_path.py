@@ -31,9 +31,7 @@ def check_dns_path(facts: ClusterFacts) -> Iterator[Finding]:
     if not facts.settings.coredns or not facts.api.is_complete or DNS in facts.broken:
         return
     reported = facts.get_broken_hosts(NODES, NETWORK)
-    policies: set[str] = set()
-    for host in facts.hosts.values():
-        policies.update(host.policies)
+    policies = _list_policies(facts)
     problems = []
     for name, host in facts.hosts.items():
         if not host.dns or name in reported:
@@ -46,6 +44,32 @@ def check_dns_path(facts: ClusterFacts) -> Iterator[Finding]:
         yield Finding(severity, f"pods on {show_hosts(names)} {sanitize_text(what)}", command, names, category=DNS)
 
 
+def list_unchecked(facts: ClusterFacts) -> Iterator[tuple[str, str]]:
+    """Name the nodes whose lookup has failed, although that is no finding."""
+    if not facts.settings.coredns or not facts.api.is_complete:
+        return
+    policies = _list_policies(facts)
+    names = [
+        name
+        for name, host in facts.hosts.items()
+        if host.dns and _has_failed(host.dns) and not _find_problem(facts, name, host.dns, policies=policies)
+    ]
+    if names:
+        yield DNS, f"DNS on {show_hosts(names)} (queries get no answer, but may be blocked on purpose)"
+
+
+def _list_policies(facts: ClusterFacts) -> set[str]:
+    policies: set[str] = set()
+    for host in facts.hosts.values():
+        policies.update(host.policies)
+    return policies
+
+
+def _has_failed(dns: Dns) -> bool:
+    lookup = dns["pods"] or dns["host"]
+    return bool(lookup and (lookup["udp"] or lookup["tcp"]))
+
+
 def _find_problem(facts: ClusterFacts, node: str, dns: Dns, *, policies: set[str]) -> tuple[Severity, str] | None:
     """Return the severity and text of a node's problem.
 
@@ -54,7 +78,7 @@ def _find_problem(facts: ClusterFacts, node: str, dns: Dns, *, policies: set[str
     if not dns["servers"]:
         return ERROR, "get no DNS server of the cluster, because kubelet has no clusterDNS"
     lookup = dns["pods"] or dns["host"]
-    if not lookup or not (lookup["udp"] or lookup["tcp"]):
+    if not lookup or not _has_failed(dns):
         return None
     problem = lookup["udp"] or lookup["tcp"]
     severity = ERROR if lookup["udp"] else WARNING
@@ -76,6 +100,9 @@ def _is_silence_explained(facts: ClusterFacts, node: str, dns: Dns, *, policies:
     """Whether queries may go unanswered for a reason that is no fault of this node."""
     # A CNI of the user has policies of its own kinds.
     if facts.topology["network"]["is_own"]:
+        return True
+    # Only masters report the NetworkPolicies.
+    if facts.hosts.keys().isdisjoint(facts.topology["masters"]):
         return True
     if any(policy.startswith(f"{_cluster_dns.NAMESPACE}/") for policy in policies):
         return True

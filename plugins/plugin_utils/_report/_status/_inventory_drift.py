@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils import _component_table
-from ....module_utils._problem import WARNING, Finding, Severity, show_hosts
+from ....module_utils._problem import ERROR, WARNING, Finding, Severity, show_hosts
 from ..._state._witness._categories import Category
 from ..._state._witness._validation import KEY_CATEGORIES
 from ._model import ClusterFacts
@@ -19,8 +19,12 @@ HOST_CATEGORIES = (Category.RUNNING_HOST, Category.DEAD_HOST, Category.OTHER_KIN
 
 
 def check_checkout(facts: ClusterFacts) -> Iterator[Finding]:
-    """Report an outdated checkout. It is a warning, because the cluster and other control nodes may be fine."""
+    """Report an outdated checkout. It is only a warning if the run could still check the cluster."""
     for problem in facts.outdated:
+        if facts.is_locked_out and problem.category == Category.OTHER_AUTHORITIES:
+            what = f"no API server could be queried from this checkout. {problem.what}"
+            yield Finding(ERROR, what, problem.remedy, category=KEYS)
+            continue
         category = KEYS if problem.category in KEY_CATEGORIES else INVENTORY
         yield Finding(WARNING, f"site would refuse this checkout. {problem.what}", problem.remedy, category=category)
 

@@ -29,7 +29,7 @@ def check_latency(facts: ClusterFacts) -> Iterator[Finding]:
         if first.kind == _probes.SLOW_WEBHOOK:
             what = f"the API is slow: the webhook {names} {first.cause}"
             command = "kubectl describe mutatingwebhookconfigurations,validatingwebhookconfigurations"
-            yield Finding(WARNING, what, command, category=ADMISSION)
+            yield Finding(WARNING, what, command, category=ADMISSION, also=(API,))
         elif first.kind == _probes.THROTTLED:
             what = f"the API throttles the clients of the FlowSchema {names}: {first.cause}"
             yield Finding(WARNING, what, _symptoms.format_kubectl(first), category=API)
@@ -55,7 +55,7 @@ def _report_etcd(facts: ClusterFacts, symptom: Symptom) -> Finding:
     else:
         what += ". No slow disk was measured, so its hosts may lack CPU, or their network may be slow"
     command = format_ssh(facts, syncs or facts.topology["etcd"], SHOW_LOAD)
-    return Finding(WARNING, what, command, tuple(syncs), category=ETCD)
+    return Finding(WARNING, what, command, tuple(syncs), category=ETCD, also=(API,))
 
 
 def _report_servers(facts: ClusterFacts, group: Sequence[Symptom]) -> Iterator[Finding]:

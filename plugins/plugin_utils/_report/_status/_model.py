@@ -228,7 +228,8 @@ class ApiState:
     """What the API servers returned.
 
     Attributes:
-        problem: why no API server could be queried; empty if they were. All other attributes are empty then.
+        problem: why no API server could be queried; empty if they were. The collections are empty then.
+        lacks_certificate: whether the problem is that this control node could not issue a client certificate.
         servers: the API servers by host.
         nodes: the nodes, by their name in the inventory if they have one.
         pod_subnets: the subnets that these nodes have.
@@ -239,6 +240,7 @@ class ApiState:
     """
 
     problem: str = ""
+    lacks_certificate: bool = False
     servers: Mapping[str, ApiServerState] = dataclasses.field(default_factory=dict)
     nodes: Mapping[str, NodeState] = dataclasses.field(default_factory=dict)
     pod_subnets: tuple[str, ...] = ()
@@ -330,6 +332,7 @@ class ClusterFacts:
         cut_off: processes that run with a CA that a rotation has dropped.
         snapshot: time of the newest snapshot on the control node, in seconds since the epoch; 0 if there is none.
         snapshot_with_keys: time of the newest one there that was saved together with an archive of the keys.
+        has_records: whether the records of the cluster could be read. They tell of the backups and drills of others.
         backup: time of the last good run of the playbook backup, as the cluster has recorded it; 0 if there is none.
         backup_has_keys: whether that run has saved the CAs and keys.
         drill: the drills of the latest backup.
@@ -353,6 +356,7 @@ class ClusterFacts:
     cut_off: tuple[_rotation_repair.CutOffProcesses, ...] = ()
     snapshot: float = 0.0
     snapshot_with_keys: float = 0.0
+    has_records: bool = True
     backup: float = 0.0
     backup_has_keys: bool = False
     drill: DrillState = DrillState()
@@ -386,11 +390,16 @@ class ClusterFacts:
         """Whether the checkout of this control node is outdated in one of these ways."""
         return any(finding.category in categories for finding in self.outdated)
 
+    def list_unobserved_hosts(self) -> list[str]:
+        """Return the hosts that have not answered, or that the limit leaves out. Those in maintenance do not count."""
+        expected = [name for name in self.topology["in_use"] if name not in get_maintenance(self.topology)]
+        return [name for name in expected if name not in self.hosts or self.hosts[name].problem]
+
     @property
     def is_locked_out(self) -> bool:
         """Whether API servers refuse this control node, because it has other CAs.
 
-        That says nothing about their health.
+        Then nothing is known about their health.
         """
         return not self.api.is_ready and self.is_outdated([_categories.Category.OTHER_AUTHORITIES])
 

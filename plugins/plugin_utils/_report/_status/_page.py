@@ -15,7 +15,7 @@ from markupsafe import Markup
 from . import _picture, _text
 from ._html import tag
 from ._report_types import FindingEntry, MemberEntry, StatusReport
-from ._terms import HEALTHY
+from ._terms import HEALTHY, UNKNOWN
 
 PHONE_WIDTH = 340
 SCREEN_WIDTH = 980
@@ -91,7 +91,7 @@ def _render_summary(report: StatusReport) -> Iterator[Markup]:
         yield tag("p", tag("span", _text.SYMBOLS[HEALTHY], class_=HEALTHY), f" {healthy}")
     unchecked = _text.format_unchecked(report)
     if unchecked:
-        yield tag("p", f"? {unchecked}", class_="unknown")
+        yield tag("p", f"{_text.SYMBOLS[UNKNOWN]} {unchecked}", class_=UNKNOWN)
     for note in report["notes"]:
         yield tag("p", f"Note: {note['what']}.")
 

@@ -282,7 +282,9 @@ def parse_api(result: Any, *, hosts: Mapping[str, str]) -> ApiState:
     """Convert the registered result of cluster_info. C(hosts) has the name in the inventory of each Node."""
     result = _as_mapping(result)
     if not isinstance(result.get("servers"), Mapping):
-        return ApiState(problem=sanitize_text(result.get("msg")) or "no master is reachable")
+        problem = sanitize_text(result.get("msg")) or "no master is reachable"
+        # The action contacts the master as soon as it has a certificate.
+        return ApiState(problem=problem, lacks_certificate=result.get("executions") == 0)
     servers = {sanitize_name(name): _parse_server(_as_mapping(entry)) for name, entry in result["servers"].items()}
     symptoms = {}
     if any(not server.cause for server in servers.values()):

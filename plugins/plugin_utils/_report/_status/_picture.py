@@ -17,7 +17,7 @@ from markupsafe import Markup
 from . import _text
 from ._html import join, tag
 from ._report_types import HostEntry, StatusReport
-from ._terms import HEALTHY
+from ._terms import BROKEN, HEALTHY, WARNING
 
 GAP = 8
 PADDING = 12
@@ -84,7 +84,7 @@ def _draw_hosts(hosts: Sequence[HostEntry], *, width: int) -> _Drawing:
     workers = [host for host in hosts if host["roles"] == ["worker"]]
     tile_workers = workers
     if len(workers) > MAX_TILES:
-        unhealthy = [host for host in workers if host["state"] != HEALTHY]
+        unhealthy = [host for host in workers if host["state"] in (WARNING, BROKEN)]
         tile_workers = unhealthy[:MAX_TILES]
     tile_names = {host["name"] for host in tile_workers}
     dot_workers = [host for host in workers if host["name"] not in tile_names]

@@ -17,21 +17,21 @@ from . import (
     _hardening,
     _hosts,
     _reservation_notes,
-    _symptoms,
     _terms,
+    _unchecked,
     _unfinished_runs,
     _version_notes,
     _volume_backups,
 )
 from ._model import ClusterFacts
 from ._report_types import CertificateEntry, DrillEntry, EtcdEntry, FindingEntry, HostEntry, StatusReport
-from ._terms import BROKEN, HEALTHY, WARNING, get_state
+from ._terms import BROKEN, HEALTHY, UNKNOWN, WARNING, get_state
 
 FORMAT = 1
 """Version of the structure. It changes only if a key is changed or removed."""
 
 
-SEVERITY_ORDER = (HEALTHY, WARNING, BROKEN)
+SEVERITY_ORDER = (HEALTHY, UNKNOWN, WARNING, BROKEN)
 ROLES = ("etcd", "master", "worker")
 
 
@@ -46,7 +46,7 @@ def build_report(facts: ClusterFacts) -> StatusReport:
         "versions": sorted({server.version for server in facts.api.servers.values() if server.version}),
         "categories": _findings.compute_category_states(facts, findings),
         "findings": [_build_finding_entry(finding) for finding in findings],
-        "unchecked": [{"category": category, "what": what} for category, what in _symptoms.list_unchecked(facts)],
+        "unchecked": [{"category": category, "what": what} for category, what in _unchecked.list_unchecked(facts)],
         "notes": _build_notes(facts),
         "hosts": _build_host_entries(facts, findings),
         "etcd": _build_etcd_entry(facts),
@@ -110,7 +110,11 @@ def _build_finding_entry(finding: Finding) -> FindingEntry:
 
 def _build_host_entries(facts: ClusterFacts, findings: Iterable[Finding]) -> list[HostEntry]:
     """List the hosts of the cluster. The state of a host is that of its worst finding."""
-    states: dict[str, str] = {}
+    states = dict.fromkeys(facts.list_unobserved_hosts(), UNKNOWN)
+    if not facts.api.is_complete:
+        states.update(dict.fromkeys(facts.topology["nodes"], UNKNOWN))
+    if facts.etcd.problem:
+        states.update(dict.fromkeys(facts.topology["etcd"], UNKNOWN))
     for finding in findings:
         for name in finding.hosts:
             states[name] = max(states.get(name, HEALTHY), get_state(finding), key=SEVERITY_ORDER.index)

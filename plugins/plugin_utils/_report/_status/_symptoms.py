@@ -34,12 +34,14 @@ PROBE_TOPICS = {
     _probes.VOLUMES: (WORKLOADS, "volumes"),
     _probes.SIGNING_REQUESTS: (WORKLOADS, "CertificateSigningRequests"),
     _probes.ENDED_PODS: (WORKLOADS, "ended pods"),
+    _probes.APPLICATIONS: (WORKLOADS, "the pods of applications"),
     _probes.WEBHOOK_PODS: (ADMISSION, "the pods of webhooks"),
     _probes.LATENCY: (API, "the speed of the API"),
     _probes.VOLUME_BACKUPS: (BACKUPS, "the backups of volumes"),
 }
 """The category of each probe, and what it is about."""
 
+READINESS_COMMAND = "kubectl get --raw='/readyz?verbose'"
 MAX_GROUPS = 10
 MAX_SHOWN_SUBJECTS = 3
 
@@ -107,10 +109,10 @@ def format_kubectl(symptom: Symptom, verb: str = "describe") -> str:
 
 
 def check_probe_failures(facts: ClusterFacts) -> Iterator[Finding]:
-    """Report the first probe whose request to the API has failed."""
+    """Report the first probe whose request to the API has failed. It may have missed anything."""
     failures = [result.failure for result in facts.api.symptoms.values() if result.failure]
     if failures:
-        yield Finding(WARNING, f"not readable: {failures[0]}", "kubectl get --raw='/readyz?verbose'", category=API)
+        yield Finding(ERROR, f"not readable: {failures[0]}", READINESS_COMMAND, category=API)
 
 
 def list_unchecked(facts: ClusterFacts) -> Iterator[tuple[str, str]]:

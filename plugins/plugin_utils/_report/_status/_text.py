@@ -12,7 +12,7 @@ from . import _terms
 from ._report_types import FindingEntry, StatusReport
 from ._terms import BROKEN, DAY, HEALTHY, UNKNOWN, WARNING
 
-SYMBOLS = {HEALTHY: "√", WARNING: "‼", BROKEN: "\N{MULTIPLICATION SIGN}"}
+SYMBOLS = {HEALTHY: "√", UNKNOWN: "?", WARNING: "‼", BROKEN: "\N{MULTIPLICATION SIGN}"}
 LABELS = {
     _terms.API: "API",
     _terms.ETCD: "etcd",
@@ -116,7 +116,7 @@ def format_lines(report: StatusReport) -> list[tuple[str, str]]:
         lines.append((HEALTHY, f"{SYMBOLS[HEALTHY]} {healthy}"))
     unchecked = format_unchecked(report)
     if unchecked:
-        lines.append((UNKNOWN, f"? {unchecked}"))
+        lines.append((UNKNOWN, f"{SYMBOLS[UNKNOWN]} {unchecked}"))
     lines.extend(("", f"  {line}") for line in _format_schedules(report))
     lines.append(("", f"  Last passed drill: {format_last_drill(report)}"))
     lines.extend(("", f"  Note: {note['what']}.") for note in report["notes"])

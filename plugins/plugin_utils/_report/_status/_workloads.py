@@ -113,6 +113,19 @@ def check_controllers(facts: ClusterFacts) -> Iterator[Finding]:
     return _build_findings(symptoms, "no pods are created for {subjects}")
 
 
+def check_applications(facts: ClusterFacts) -> Iterator[Finding]:
+    """Report applications without a ready pod, unless another check is about the same workload."""
+    reported = {symptom.subject.lower() for symptom in _symptoms.get_symptoms(facts, _probes.CONTROLLERS)}
+    for symptom in _symptoms.get_symptoms(facts, _probes.ADDONS):
+        reported.add(f"{symptom.kind} {symptom.namespace}/{symptom.name}")
+    for workload in facts.api.addons:
+        if workload.reason:
+            reported.add(f"{workload.kind.lower()} kube-system/{workload.name}")
+    symptoms = _symptoms.get_symptoms(facts, _probes.APPLICATIONS)
+    symptoms = [symptom for symptom in symptoms if symptom.subject.lower() not in reported]
+    return _build_findings(symptoms, "no pod of {subjects} is ready")
+
+
 def check_scheduling(facts: ClusterFacts) -> Iterator[Finding]:
     """Report unscheduled pods, unless a broken control plane or broken nodes explain them."""
     symptoms = []

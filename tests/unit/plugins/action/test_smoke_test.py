@@ -23,5 +23,11 @@ def test_nodes_of_the_limit_and_the_master_are_tested_by_their_node_names() -> N
 
 
 def test_canary_that_is_too_full_for_pods_does_not_pass() -> None:
-    assert smoke_test.require_canary(CheckOutcome(["m1"], ""), "w1").state == FAILED
-    assert smoke_test.require_canary(CheckOutcome(["m1", "w1"], ""), "w1").state == PASSED
+    assert smoke_test.require_one_of(CheckOutcome(["m1"], ""), ["w1"]).state == FAILED
+    assert smoke_test.require_one_of(CheckOutcome(["m1", "w1"], ""), ["w1"]).state == PASSED
+
+
+def test_limit_passes_only_if_one_of_its_nodes_was_tested() -> None:
+    assert smoke_test.require_one_of(CheckOutcome(["m1", "w1"], ""), ["w1", "w2"]).state == PASSED
+    assert smoke_test.require_one_of(CheckOutcome(["m1"], ""), ["w1", "w2"]).state == FAILED
+    assert smoke_test.require_one_of(CheckOutcome(["m1"], ""), []).state == FAILED

@@ -18,7 +18,6 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import (
     ApiServerState,
     CertificateExpiry,
-    EtcdState,
     MemberState,
     NodeState,
     SystemWorkload,
@@ -105,7 +104,7 @@ def test_healthy_cluster_has_no_findings() -> None:
         ),
         pytest.param(
             {"etcd": {"members": (), "problem": "no etcd node is reachable"}, "external": True},
-            ["w etcd: the members could not be queried: no etcd node is reachable"],
+            ["b etcd: the members could not be queried: no etcd node is reachable"],
             id="etcd works, but could not be queried",
         ),
         pytest.param(
@@ -133,7 +132,7 @@ def test_healthy_cluster_has_no_findings() -> None:
         ),
         pytest.param(
             {"api": {"unread": ("/apis/apps/v1: forbidden",), "addons": ()}},
-            ["w api: not readable: /apis/apps/v1: forbidden"],
+            ["b api: not readable: /apis/apps/v1: forbidden"],
             id="missing permission",
         ),
         pytest.param(
@@ -362,17 +361,6 @@ def test_limit_to_an_empty_host_says_nothing_about_the_rest_of_the_cluster():
     assert (get_state(one), one.what) == ("broken", "nothing is installed on w2")
 
 
-def test_run_with_a_limit_does_not_call_the_masters_broken() -> None:
-    everything = facts()
-    limited = dataclasses.replace(
-        everything,
-        hosts={"w1": everything.hosts["w1"]},
-        api=dataclasses.replace(everything.api, problem="no master is reachable", servers={}, nodes={}, addons=()),
-        etcd=EtcdState(problem="no etcd node is reachable"),
-    )
-    assert {get_state(one) for one in _findings.run_checks(limited)} == {"warning"}
-
-
 @pytest.mark.parametrize(
     ("changes", "command"),
     [
@@ -411,6 +399,7 @@ def test_what_could_not_be_checked_is_not_healthy() -> None:
         "addons",
         "admission",
         "workloads",
+        "inventory",
     }
     assert states["api"] == "broken"
     lost = facts(hosts={"m3": UNREACHABLE}, members={"m3": {"healthy": False}}, nodes={"m3": NOT_READY})
@@ -840,12 +829,6 @@ def test_policies_without_an_engine():
             "keys",
             id="old pki",
         ),
-        pytest.param(
-            Category.OTHER_AUTHORITIES,
-            {"api": {"servers": NO_ANSWER, "nodes": {}, "addons": ()}},
-            "keys",
-            id="refused by the API",
-        ),
     ],
 )
 def test_outdated_checkout_is_one_warning(kind, changes, category):
@@ -857,22 +840,19 @@ def test_outdated_checkout_is_one_warning(kind, changes, category):
         True,
         "Update it",
     )
-    assert _findings.compute_category_states(outdated, [found])["api"] == ("unknown" if "api" in changes else "healthy")
+    assert _findings.compute_category_states(outdated, [found])["api"] == "healthy"
 
 
 def test_outdated_checkout_hides_nothing_that_is_broken():
     stopped = {"m2": units(["etcd", "master", "node", "containerd"], **{"kube-apiserver": "failed"})}
-    for kind, changes in (
-        (Category.OLDER_KEYS, {"servers": {"m2": "no answer"}}),
-        (Category.OTHER_AUTHORITIES, {"hosts": stopped, "api": {"servers": NO_ANSWER}}),
+    for kind, changes, checkout in (
+        (Category.OLDER_KEYS, {"servers": {"m2": "no answer"}}, "w key"),
+        (Category.OTHER_AUTHORITIES, {"hosts": stopped, "api": {"servers": NO_ANSWER}}, "b key"),
     ):
         assert [
             one[:5]
             for one in shown({**changes, "outdated": (Finding(ERROR, "It is old", "Update it", category=kind),)})
-        ] == [
-            "b api",
-            "w key",
-        ]
+        ] == ["b api", checkout]
 
 
 def test_command_for_a_shared_subnet_deletes_one_lease() -> None:

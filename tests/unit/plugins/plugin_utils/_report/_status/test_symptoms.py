@@ -29,6 +29,7 @@ CONTROL_PLANE = {"taints": ("node-role.kubernetes.io/control-plane",)}
 SANDBOX = Symptom("shop/web", "no address", True, "pod", "shop", "web", "w1")
 SCHEDULER = Symptom("kube-scheduler", "nobody takes its Lease", True)
 SILENT = Symptom("coredns-1", "does not answer", True, "pod", "kube-system", "coredns-1", "w1")
+CRASH = Symptom("Deployment shop/web", "CrashLoopBackOff", False, "pod", "shop", "web-1")
 REFUSAL = Symptom("m2", "timeout", True)
 WITHOUT_SCHEDULER = {
     "units": {**host("m1", ["etcd", "master", "node", "containerd"]).units, "kube-scheduler": "failed"}
@@ -78,6 +79,19 @@ def test_each_question_is_asked_and_has_a_category():
         ),
         pytest.param(
             {"leaders": [Symptom("cloud-controller-manager", "", True)]}, {}, [], id="Lease of a former cloud"
+        ),
+        pytest.param({"applications": [CRASH]}, {}, ["w applications"], id="application"),
+        pytest.param(
+            {"applications": [CRASH], "controllers": [Symptom(CRASH.subject, "exceeded quota")]},
+            {},
+            ["w controllers"],
+            id="application whose pods are refused",
+        ),
+        pytest.param(
+            {"applications": [CRASH], "addons": [Symptom("shop", "0 of 1", True, "deployment", "shop", "web")]},
+            {},
+            ["b addons"],
+            id="application that is an add-on",
         ),
         pytest.param({"dns": [SILENT]}, {}, ["b dns"], id="silent DNS"),
         pytest.param({"dns": [SILENT]}, {"settings": _model.StatusSettings(coredns=False)}, [], id="DNS of the user"),
@@ -156,7 +170,7 @@ def test_symptoms_are_not_trusted(value):
 def test_missing_answer_is_not_healthy():
     api = _parse.parse_api({"servers": {"m1": {"version": "1.37.1"}}, "addons": [{"name": "coredns"}]}, hosts={})
     report = _report.build_report(dataclasses.replace(facts(), api=api))
-    assert (report["state"], report["categories"]["workloads"]) == ("warning", "unknown")
+    assert (report["state"], report["categories"]["workloads"]) == ("broken", "unknown")
 
 
 def test_election_that_is_turned_off():
