@@ -6,18 +6,22 @@
 from __future__ import annotations
 
 import dataclasses
-import datetime
+import time
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any, ClassVar
 
 from ..module_utils import _diff
 from ..plugin_utils._action import _base
-from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._common import _inventory_sources, _local
+from ..plugin_utils._common._facts import _cluster_topology, _observation
+from ..plugin_utils._common._run_files import _run_folder
 from ..plugin_utils._define import _bans
+from ..plugin_utils._operations._backup import _lost_bans, _snapshot, _snapshot_origin, _survivors
 from ..plugin_utils._settings import _record
 from ..plugin_utils._settings._hosts import _expulsion
 from ..plugin_utils._state._lock import _lock_directory
-from ..plugin_utils._state._pki import _authority
+from ..plugin_utils._state._pki import _authority, _kubeconfig
 from ..plugin_utils._state._records import _access, _inventory_records, _memory
 
 NOT_STORED = (
@@ -26,46 +30,52 @@ NOT_STORED = (
 
 
 class ActionModule(_base.LocalAction):
-    """Store in the cluster that a user has got a kubeconfig or has lost all, or list the users."""
+    """Store in the cluster that a user has got a kubeconfig or has lost all, list the users, or plan for a restore."""
 
-    ERRORS = (_record.RecordError, _authority.AuthorityError)
+    ERRORS = (_record.RecordError, _authority.AuthorityError, _kubeconfig.KubeconfigError, _snapshot.SnapshotError)
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
-        "groups": {"type": "list", "elements": "str", "default": []},
-        "last_day": {"type": "str", "default": ""},
-        "pki_directory": {"type": "path", "default": ""},
-        "state": {"type": "str", "choices": ["issued", "listed", "revoked"], "required": True},
+        "has_own_authorization": {"type": "bool", "default": False},
+        "has_quorum": {"type": "bool", "default": False},
+        "keep": {"type": "bool", "default": False},
+        "path": {"type": "path", "default": ""},
+        "pki_directory": {"type": "path", "required": True},
+        "state": {"type": "str", "choices": ["issued", "listed", "restored", "revoked"], "required": True},
         "user": {"type": "str", "default": ""},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        store = _authority.AuthorityStore(arguments["pki_directory"])
         if arguments["state"] == "issued":
-            return self._record_issue(arguments, task_vars)
+            return self._record_issue(arguments, store, task_vars)
         if arguments["state"] == "revoked":
-            return self._revoke(arguments, task_vars)
-        today = datetime.datetime.now(datetime.timezone.utc).date().isoformat()
-        return {"lines": _access.format_valid(_memory.read().document.access, today=today)}
+            return self._revoke(arguments["user"], store, task_vars)
+        if arguments["state"] == "restored":
+            return {"notes": self._plan_restore(arguments, store, task_vars)}
+        has_dropped_ca = bool(set(_memory.read().pki.generations.get(_bans.CA_NAME, ())) - _list_trusted_cas())
+        working = _select_working(store, task_vars)
+        return {"lines": [_access.describe(*entry, has_dropped_ca=has_dropped_ca) for entry in working.items()]}
 
-    def _record_issue(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+    def _record_issue(
+        self, arguments: Mapping[str, Any], store: _authority.AuthorityStore, task_vars: dict[str, Any]
+    ) -> dict[str, Any]:
         user = arguments["user"]
         if not self._task.check_mode:
+            trusted = store.read_trusted_certificates(_bans.CA_NAME)
+            _content, certificate = _kubeconfig.read(_local.read(arguments["path"]), trusted)
+            file = _access.File(
+                groups=list(certificate.organizations), expires=int(certificate.not_after), issuer=certificate.issuer
+            )
             with _memory.edit() as memory:
-                access = _access.add(
-                    memory.document.access, user, groups=arguments["groups"], until=arguments["last_day"]
-                )
+                access = _access.add(memory.document.access, user, file, now=time.time())
                 memory.document = dataclasses.replace(memory.document, access=access)
             self.perform_other("quorate.kubernetes.cluster_records", {}, task_vars)
         is_stored = self._task.check_mode or _lock_directory.get_current().is_offer_safe()
         return {**_report(f"record the kubeconfig of {user}"), "warnings": [] if is_stored else [NOT_STORED]}
 
-    def _revoke(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        user = arguments["user"]
+    def _revoke(self, user: str, store: _authority.AuthorityStore, task_vars: dict[str, Any]) -> dict[str, Any]:
         directory = _cluster_topology.get_topology(task_vars)["directory"]
         lines = _bans.plan_lines(
-            [_expulsion.USER_PREFIX + user],
-            verb=_expulsion.REVOKED,
-            nodes=(),
-            directory=directory,
-            store=_authority.AuthorityStore(arguments["pki_directory"]),
+            [_expulsion.USER_PREFIX + user], verb=_expulsion.REVOKED, nodes=(), directory=directory, store=store
         )
         if not self._task.check_mode:
             _inventory_records.add_expulsions(_expulsion.parse("\n".join(lines)), directory=directory)
@@ -74,6 +84,95 @@ class ActionModule(_base.LocalAction):
         self.perform_other("quorate.kubernetes.cluster_records", {"required": True}, task_vars)
         return {**_report(f"revoke all kubeconfigs of {user}"), "lines": lines}
 
+    def _plan_restore(
+        self, arguments: Mapping[str, Any], store: _authority.AuthorityStore, task_vars: dict[str, Any]
+    ) -> list[str]:
+        """Plan to revoke all certificates if bans may have been lost. Return the notes of the preview."""
+        # A new copy of another cluster has not issued any.
+        if not store.exists(_bans.CA_NAME):
+            return []
+        topology = _cluster_topology.get_topology(task_vars)
+        snapshot = Path(arguments["path"])
+        remains = _collect_remains(snapshot, task_vars, has_quorum=arguments["has_quorum"])
+        known = _expulsion.select_unexpired(_inventory_records.read_expulsions(topology["directory"]), now=time.time())
+        doubt = _lost_bans.find_doubt(remains, known=known)
+        working = _select_working(store, task_vars)
+
+        notes = []
+        if doubt and (arguments["keep"] or arguments["has_own_authorization"]):
+            notes = _lost_bans.describe_keeping(doubt, has_own_authorization=arguments["has_own_authorization"])
+        elif doubt:
+            _bans.plan_revoking_everyone(task_vars, store)
+            notes = _lost_bans.describe_refusal(
+                doubt, unreached=_list_unreached(task_vars), has_pools=bool(topology["pools"])
+            )
+        if not self._task.check_mode:
+            _run_folder.append(_run_folder.NEXT_STEPS, _list_next_steps(snapshot, store, task_vars, working=working))
+        return notes
+
 
 def _report(step: str) -> dict[str, Any]:
     return {"changed": True, "plan": [step], "diff": _diff.format_plan([step])}
+
+
+def _list_trusted_cas() -> set[str]:
+    """Return the fingerprints of the CAs that the API servers trust. pki may be outdated, so masters go first."""
+    memory = _memory.read()
+    reported = [report.trusted.get(_bans.CA_NAME, ()) for report in memory.reports if report.host in memory.masters]
+    return set().union(*reported) or set(memory.pki.trusted.get(_bans.CA_NAME, ()))
+
+
+def _select_working(store: _authority.AuthorityStore, task_vars: Mapping[str, Any]) -> dict[str, list[_access.File]]:
+    return _access.select_working(
+        _memory.read().document.access,
+        now=time.time(),
+        trusted=_list_trusted_cas(),
+        revocations=_bans.find(task_vars, store).revocations_in_force,
+    )
+
+
+def _collect_remains(snapshot: Path, task_vars: Mapping[str, Any], *, has_quorum: bool) -> _lost_bans.Remains:
+    topology = _cluster_topology.get_topology(task_vars)
+    memory = _memory.read()
+    members = map(_survivors.load, sorted({*topology["etcd"], *topology["masters"]}))
+    return _lost_bans.Remains(
+        masters=_observation.get_for_hosts(topology["masters"], task_vars["hostvars"], run=topology["run"]),
+        with_records=memory.with_records,
+        stored_bans=memory.document.records.get(_expulsion.FILE, ""),
+        members=[member for member in members if member],
+        has_quorum=has_quorum,
+        origin=_snapshot_origin.read_origin(snapshot),
+    )
+
+
+def _list_unreached(task_vars: Mapping[str, Any]) -> list[str]:
+    return sorted(set(_cluster_topology.get_topology(task_vars)["nodes"]).difference(task_vars["ansible_play_hosts"]))
+
+
+def _list_next_steps(
+    snapshot: Path,
+    store: _authority.AuthorityStore,
+    task_vars: Mapping[str, Any],
+    *,
+    working: Mapping[str, list[_access.File]],
+) -> list[str]:
+    """Return the commands for new files, also if an interrupted run has revoked the former ones.
+
+    C(working) are the files that were accepted before this run.
+    """
+    revocations = _bans.find(task_vars, store).revocations_in_force
+    if _expulsion.EVERYONE not in revocations:
+        return []
+    users = {name: list[str]() for name in _lost_bans.read_bound_users(snapshot) if name not in revocations}
+    users.update({name: _access.list_groups(files) for name, files in working.items()})
+    for name in _select_working(store, task_vars):
+        del users[name]
+    hosts = _cluster_topology.get_hosts(task_vars).values()
+    inventory = _inventory_sources.format_options(task_vars.get("ansible_inventory_sources") or [])
+    return _lost_bans.list_commands(
+        users,
+        since=revocations[_expulsion.EVERYONE],
+        playbook=f"ansible-playbook {inventory} quorate.kubernetes.",
+        has_metrics=any("node_metrics" in host["kinds"] for host in hosts),
+        unreached=_list_unreached(task_vars),
+    )

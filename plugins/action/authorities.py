@@ -97,6 +97,7 @@ class ActionModule(_base.LocalAction):
             _folder_owners.claim_authorities(store, task_vars)
         changes += [step.description for step in steps]
         warnings += bans.record(apply=apply)
+        changes += _bans.record_planned(bans.directory, apply=apply)
 
         cluster_observations = {name: observation for name, observation in observed.items() if name in cluster_hosts}
         repair = self._repair_rotation(store, settings, topology, cluster_observations)

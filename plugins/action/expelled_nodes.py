@@ -17,6 +17,8 @@ from ..module_utils._names import to_node_name
 from ..plugin_utils._action import _api
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._define import _bans
+from ..plugin_utils._settings._hosts import _expulsion
 from ..plugin_utils._state._expulsion import _authorization, _expulsion_report
 from ..plugin_utils._state._pki import _authority
 
@@ -29,7 +31,10 @@ class ActionModule(_api.ApiAction):
         names = [str(name) for name in arguments["names"]]
         try:
             identity = self.identity(task_vars)
-            users = _issue_test_certificates(names, arguments.get("revoked_users", ()), self.store(task_vars))
+            store = self.store(task_vars)
+            # Otherwise a revocation for everyone would refuse the test certificates before the new ban does.
+            groups = _bans.find(task_vars, store).list_exempting_groups(_expulsion.EVERYONE)
+            users = _issue_test_certificates(names, arguments.get("revoked_users", ()), store, groups=groups)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
 
@@ -54,7 +59,7 @@ class ActionModule(_api.ApiAction):
 
 
 def _issue_test_certificates(
-    names: Sequence[str], people: Sequence[str], store: _authority.AuthorityStore
+    names: Sequence[str], people: Sequence[str], store: _authority.AuthorityStore, *, groups: Sequence[str]
 ) -> list[dict[str, str]]:
     """Issue a short-lived certificate for each user whose certificate the nodes or people may have."""
     group_by_user = {str(user): "" for user in people}
@@ -66,7 +71,7 @@ def _issue_test_certificates(
         pair = store.issue(
             authority="kubernetes",
             common_name=user,
-            organizations=[group] if group else [],
+            organizations=[group, *groups] if group else groups,
             minutes=_api.IDENTITY_MINUTES,
         )
         users.append({"name": user, "certificate": pair.certificate, "key": pair.key})

@@ -16,11 +16,13 @@ from ..plugin_utils._common import _ansible, _awx, _local
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._facts._cluster_topology import Topology
 from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._define import _bans
 from ..plugin_utils._operations._backup import _snapshot_files
 from ..plugin_utils._plan._run import _run_plan
 from ..plugin_utils._settings import _record
 from ..plugin_utils._settings._hosts import _tokens
 from ..plugin_utils._state._lock import _holder, _lock_directory
+from ..plugin_utils._state._pki import _authority
 from ..plugin_utils._state._records import _applied, _files, _memory, _version_record
 from ..plugin_utils._state._witness import _former_cluster, _host_report, _validation
 from ..plugin_utils._state._witness._categories import Category
@@ -41,6 +43,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
 }
 
 ANSWER_SECONDS = 90
+
+FORMER_FILES_REFUSED = (
+    "The new cluster has the CAs of the lost one, so it refuses all earlier kubeconfigs, of which some may have been "
+    "revoked. The playbook kubeconfig writes new ones."
+)
 
 WARNINGS_BY_PURPOSE: Mapping[str, tuple[Collection[Category], str]] = {
     "restore": (
@@ -163,6 +170,10 @@ def _conclude(
         memory.findings = findings
         version_warnings = _version_record.reconcile_versions(topology, memory, restores=purpose == "restore")
     warnings = _build_warnings(outcome, purpose=purpose)
+    if outcome.builds and arguments["start_empty"] and _bans.CA_NAME in validation.pki.ca_certificates:
+        # The new cluster has the CA of the lost one, but not its last bans.
+        _bans.plan_revoking_everyone(task_vars, _authority.AuthorityStore(validation.pki.directory))
+        warnings.append(FORMER_FILES_REFUSED)
     # Other playbooks install nothing, or stop without a master.
     if purpose in ("change", "restore"):
         warnings.extend(version_warnings)

@@ -19,6 +19,12 @@ options:
       - Or the result of the lookup P(quorate.kubernetes.expelled_hosts#lookup), which also has the hosts that were removed without a reset.
     type: raw
     required: true
+  pool_names:
+    description:
+      - Patterns of the names of the nodes of pools, such as V(web-*). A revocation for all users does not apply to them.
+    type: list
+    elements: str
+    default: []
   unreachable:
     description:
       - Path of a kubeconfig on the host whose server does not exist. The format requires one for an authorizer that denies requests.
@@ -43,13 +49,17 @@ from ..plugin_utils._settings._hosts import _expulsion
 from ..plugin_utils._state._expulsion import _authorization
 
 
-def authorization_config(_input: Collection[str], *, unreachable: str) -> dict[str, Any]:
+def authorization_config(
+    _input: Collection[str], *, unreachable: str, pool_names: Collection[str] = ()
+) -> dict[str, Any]:
     if not isinstance(_input, Mapping):
         return _authorization.build_authorization_config([str(name) for name in _input], unreachable=unreachable)
     bans = _expulsion.parse("\n".join(_input.values()))
     expelled = [ban.host for ban in _expulsion.select_expelled(bans)]
     revocations = _authorization.list_revocations(bans)
-    return _authorization.build_authorization_config(expelled, unreachable=unreachable, revocations=revocations)
+    return _authorization.build_authorization_config(
+        expelled, unreachable=unreachable, revocations=revocations, pool_names=pool_names
+    )
 
 
 class FilterModule:

@@ -12,33 +12,43 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - The masters and etcd members store the list. A revocation also adds a line to C(expelled_hosts.txt) beside the inventory.
-  - Each call revokes what was issued until then, so it always reports a change.
+  - A revocation covers what was issued until then, so it always reports a change.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._internal
 options:
-  groups:
+  has_own_authorization:
     description:
-      - Groups of the new kubeconfig.
-    type: list
-    elements: str
-    default: []
-  last_day:
+      - For V(restored), whether the API servers have another authorization file than the one with the bans.
+    type: bool
+    default: false
+  has_quorum:
     description:
-      - When the new kubeconfig ends.
-    type: str
+      - For V(restored), whether etcd has its quorum.
+    type: bool
+    default: false
+  keep:
+    description:
+      - For V(restored), whether earlier certificates stay valid although bans may have been lost.
+    type: bool
+    default: false
+  path:
+    description:
+      - The new kubeconfig, or the snapshot that is restored.
+    type: path
     default: ""
   pki_directory:
     description:
       - Directory of the CAs. A revocation lasts until they expire.
     type: path
-    default: ""
+    required: true
   state:
     description:
-      - What has happened. V(listed) only returns a line for each user with a valid kubeconfig.
+      - What has happened. V(listed) only returns a line for each user with a kubeconfig that works.
+      - V(restored) lets the run revoke all client certificates, unless a surviving master has the current bans.
     type: str
-    choices: [issued, listed, revoked]
+    choices: [issued, listed, restored, revoked]
     required: true
   user:
     description:

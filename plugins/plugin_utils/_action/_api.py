@@ -17,10 +17,11 @@ from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 from .._common._facts import _cluster_topology
 from .._common._facts._cluster_topology import Topology
 from .._common._run_files import _executions, _journal
+from .._state._expulsion import _authorization
 from .._state._pki import _authority
 from . import _host_action
 
-INSTALLER = "quorate:installer"
+INSTALLER = _authorization.INSTALLER
 INSTALLER_GROUP = "system:masters"
 """The only group that has permissions before any RBAC objects exist."""
 

@@ -25,6 +25,7 @@ from .._state._pki import _authority
 from .._state._records import _inventory_records, _memory
 
 CA_NAME = "kubernetes"
+EVERYONE = _expulsion.USER_PREFIX + _expulsion.EVERYONE
 HOW_TO_LIFT = f"To lift a ban, write its line into {_expulsion.FILE} with the current time as its end"
 
 
@@ -49,6 +50,10 @@ class Bans:
     def hosts(self) -> list[str]:
         return [name for name in self.lines if not name.startswith(_expulsion.USER_PREFIX)]
 
+    @property
+    def revocations_in_force(self) -> dict[str, str]:
+        return _authorization.list_revocations(_expulsion.parse("\n".join(self.lines.values())))
+
     def exempt(self, certificate: _model.Certificate) -> _model.Certificate:
         """Give a client certificate the group that tells it from the revoked ones of its user, if there are any."""
         exempting = self.list_exempting_groups(certificate.common_name)
@@ -58,7 +63,7 @@ class Bans:
 
     def list_exempting_groups(self, user: str) -> list[str]:
         """Return the group that a new certificate of a user needs, or none."""
-        revoked_at = self.revocations.get(user)
+        revoked_at = _authorization.find_revocation_time(self.revocations, user)
         return [_authorization.GROUP_PREFIX + revoked_at] if revoked_at else []
 
     def refuse(self, names: Collection[str]) -> None:
@@ -113,7 +118,7 @@ def find(
     enforced = []
     for text in [*files, *_get_reported_files(masters), *_get_observed_files(masters, variables)]:
         enforced.extend(_authorization.parse_bans(text))
-    recorded = list(_expulsion.parse("\n".join([*expelled.values(), *planned])))
+    recorded = list(_expulsion.parse("\n".join([*expelled.values(), *planned, *_memory.read().planned_bans])))
     # Read the record again, because this run may have added lines since it made the topology.
     recorded.extend(_inventory_records.read_expulsions(directory))
     unrecorded = []
@@ -152,10 +157,33 @@ def plan_lines(
         has_new_certificates = verb == _expulsion.REVOKED or (verb == _expulsion.REMOVED and host in nodes)
         if earlier and not has_new_certificates:
             continue
-        # Later than each earlier ban, even if the clock of another control node was ahead.
-        moment = max([now, *(datetime.datetime.fromisoformat(text).timestamp() + 1 for text in earlier)])
-        lines.append(str(_expulsion.Expulsion(host, _expulsion.format_time(moment), end, verb)))
+        earlier += [ban.time for ban in recorded if ban.host == EVERYONE]
+        lines.append(str(_expulsion.Expulsion(host, _choose_time(now, after=earlier), end, verb)))
     return lines
+
+
+def plan_revoking_everyone(variables: Mapping[str, Any], store: _authority.AuthorityStore) -> None:
+    """Let this run revoke all client certificates that exist. It gives new ones to the hosts that it reaches."""
+    now = time.time()
+    revoked_at = _choose_time(now, after=find(variables, store).revocations.values())
+    end = _get_ca_times(store, now=now)["latest_end"]
+    with _memory.edit() as memory:
+        memory.planned_bans = [str(_expulsion.Expulsion(EVERYONE, revoked_at, end, _expulsion.REVOKED))]
+
+
+def record_planned(directory: str, *, apply: bool) -> list[str]:
+    """Add to the record what this run has planned. Return the steps."""
+    planned = _expulsion.parse("\n".join(_memory.read().planned_bans))
+    missing = [ban for ban in planned if ban not in _inventory_records.read_expulsions(directory)]
+    if missing and apply and directory:
+        _inventory_records.add_expulsions(missing, directory=directory)
+    return [f"add to {_expulsion.FILE}: {ban}" for ban in missing]
+
+
+def _choose_time(now: float, *, after: Iterable[str]) -> str:
+    """Return the time of a new ban. It is later than earlier ones, even if the clock of another control node was ahead."""
+    earlier = [datetime.datetime.fromisoformat(text).timestamp() + 1 for text in after]
+    return _expulsion.format_time(max([now, *earlier]))
 
 
 def _get_observed_files(masters: Collection[str], variables: Mapping[str, Any]) -> list[str]:

@@ -15,6 +15,7 @@
 - name: Find the users with a valid kubeconfig
   quorate.kubernetes.access_record:
     state: listed
+    pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
   register: __cluster_access
   # One list for all hosts.
   run_once: true

@@ -20,6 +20,14 @@
       For an administrator, use -e pki_user_groups=quorate:admins
     quiet: true
 
+- name: Check that no group would exempt the kubeconfig from a revocation
+  ansible.builtin.assert:
+    that: pki_user_groups | quorate.kubernetes.as_declared('pki_user_groups') | select('match', 'quorate:issued-after:') | list == []
+    fail_msg: >-
+      Nothing was written, because pki_user_groups has a group that begins with quorate:issued-after:, which could keep a revocation from working.
+      Leave it out. The playbook adds the right one.
+    quiet: true
+
 - name: Check that no component has the name of the user
   ansible.builtin.assert:
     that: pki_user not in __pki_component_users

@@ -34,8 +34,8 @@
   quorate.kubernetes.access_record:
     state: issued
     user: "{{ pki_user }}"
-    groups: "{{ pki_user_groups | quorate.kubernetes.as_declared('pki_user_groups') }}"
-    last_day: "{{ pki_user_written.not_after }}"
+    path: "{{ pki_user_written.path }}"
+    pki_directory: "{{ pki_directory }}"
   when: pki_user_written is changed  # noqa: no-handler
 
 - name: Note what to do with the file

@@ -18,6 +18,9 @@ restore_sha256: ""
 # Whether to go on with a pki directory or an inventory that is older than the cluster or the snapshot. CAs, keys and tokens that were dropped return.
 restore_older_keys: false
 
+# Whether earlier kubeconfigs stay valid although no master has the current bans. Revoked ones may then work again. Set it for one run only.
+restore_keep_kubeconfigs: false
+
 # Names of encryption keys that are lost for good. The objects that they encrypt are left out. Set it for one run only.
 restore_lost_keys: []
 

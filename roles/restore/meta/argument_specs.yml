@@ -55,6 +55,12 @@ argument_specs:
           - CAs, keys and tokens that were dropped since then become valid again. The run lists them.
         type: bool
         default: false
+      restore_keep_kubeconfigs:
+        description:
+          - Whether earlier kubeconfigs and the certificates of former hosts stay valid although no surviving master has the current bans.
+          - Those whose bans C(expelled_hosts.txt) lacks then work again. Set it for one run only, as an extra variable.
+        type: bool
+        default: false
       restore_skip_damaged:
         description:
           - Whether to leave out the objects that are damaged in the snapshot, and restore the rest. Set it for one run only, as an extra variable.

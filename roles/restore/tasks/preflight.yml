@@ -30,6 +30,16 @@
       {{ lookup('quorate.kubernetes.plan', 'contact_report') }}
     quiet: true
 
+- name: Check whether a master has the current bans
+  quorate.kubernetes.access_record:
+    state: restored
+    path: "{{ __restore_source.snapshot }}"
+    pki_directory: "{{ __restore_pki_directory }}"
+    keep: "{{ restore_keep_kubeconfigs }}"
+    has_quorum: "{{ __restore_quorum }}"
+    has_own_authorization: "{{ 'authorization-config' in __restore_api_server_flags }}"
+  register: __restore_access
+
 - name: Ask for confirmation
   ansible.builtin.assert:
     that: restore_confirmed == cluster_topology.name

@@ -22,7 +22,7 @@
     pki_passphrase: "{{ pki_passphrase | default('') }}"
     remote_settings: "{{ cluster_remote_settings | default({}) | quorate.kubernetes.as_mapping }}"
     encrypted_resources: "{{ __restore_resources if __restore_encrypts | bool else [] }}"
-    api_server_flags: "{{ hostvars[__restore_master].masters_api_server_flags | default({}) | quorate.kubernetes.as_declared('masters_api_server_flags') }}"
+    api_server_flags: "{{ __restore_api_server_flags }}"
     controller_manager_flags: >-
       {{ hostvars[__restore_master].masters_controller_manager_flags | default({}) | quorate.kubernetes.as_declared('masters_controller_manager_flags') }}
   # All members restore the same file, with the same revision.

@@ -6,6 +6,8 @@ __restore_plain_masters: >-
   {{ cluster_topology.masters | map('extract', hostvars) | selectattr('ansible_facts.host_observation.needs_plain_secrets', 'defined')
   | map(attribute='inventory_hostname') | list }}
 __restore_resources: "{{ hostvars[__restore_master].masters_encrypted_resources | default(['secrets']) | quorate.kubernetes.as_list }}"
+__restore_api_server_flags: >-
+  {{ hostvars[__restore_master].masters_api_server_flags | default({}) | quorate.kubernetes.as_declared('masters_api_server_flags') }}
 __restore_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
 __restore_snapshots: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots', true) }}"
 
@@ -59,7 +61,7 @@ __restore_usage: >-
   Otherwise name a snapshot on the control node with -e restore_snapshot=PATH, or the newest one with -e restore_snapshot=latest.
   The playbooks save snapshots in {{ __restore_snapshots }}.
 
-__restore_notes: "{{ ([] if __restore_is_copy else __restore_survivors.notes) + __restore_source.notes }}"
+__restore_notes: "{{ ([] if __restore_is_copy else __restore_survivors.notes) + __restore_source.notes + __restore_access.notes }}"
 __restore_member_summary: "the etcd data of {{ __restore_survivors.host | default('') }}."
 __restore_snapshot_summary: |-
   {{ __restore_source.upload or __restore_source.snapshot }}
@@ -80,9 +82,10 @@ __restore_own_question: |-
   All API servers ({{ cluster_topology.masters | join(', ') }}) and etcd members stop meanwhile. Pods keep running until controllers act on the old state.
   On a node whose address has changed, all pods are restarted.
   A new etcd cluster replaces the old one, on {{ cluster_topology.etcd | join(', ') }}. The former data is renamed on the hosts and kept.
-  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_upload_option }}{{ __restore_sha256_option }}
+  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_upload_option }}{{ __restore_sha256_option }}{{ __restore_keep_option }}
 
 __restore_sha256_option: "{{ '' if __restore_from_members else ' -e restore_sha256=' ~ __restore_source.sha256 }}"
+__restore_keep_option: "{{ ' -e restore_keep_kubeconfigs=true' if restore_keep_kubeconfigs | bool else '' }}"
 __restore_upload_option: "{{ ' -e restore_snapshot=' ~ __restore_source.upload if __restore_source.upload else '' }}"
 
 __restore_newline: "\n"

@@ -28,13 +28,16 @@ REMOVED = "removed"
 REVOKED = "revoked"
 """The same for the kubeconfigs of a person. The line has L(USER_PREFIX) and the name of the user in place of a host."""
 USER_PREFIX = "user/"
+EVERYONE = "*"
+"""In place of the name of a user. Such a line revokes all client certificates, because earlier bans may have been lost."""
 
 _VERB = f"{EXPELLED}|{REMOVED}|{REVOKED}"
 _TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
 LINE = re.compile(rf"(?P<host>\S+) (?P<verb>{_VERB}) at (?P<time>{_TIME}), its certificates end by (?P<end>{_TIME})")
 """A line as runs write it."""
 EDITED_LINE = re.compile(
-    rf"(?:node/)?((?:{USER_PREFIX})?[A-Za-z0-9][\w.@-]*) ({_VERB}) at ({_record.TIME}),? its certificates end by ({_record.TIME})",
+    rf"(?:node/)?((?:{USER_PREFIX})?[A-Za-z0-9][\w.@-]*|{USER_PREFIX}\*(?= {REVOKED})) ({_VERB}) "
+    rf"at ({_record.TIME}),? its certificates end by ({_record.TIME})",
     re.ASCII,
 )
 

@@ -12,12 +12,16 @@ from typing import Any
 
 from ....module_utils import _component_table
 from ....module_utils._names import to_node_name
+from ....module_utils._pools._model import build_name_regex
 from ..._settings._hosts import _expulsion
 
 PATH = "/etc/kubernetes/kube-apiserver/authorization.yaml"
 
 LEGACY_PROXY_USER = "system:kube-proxy"
 """The user that kube-proxy shared on all nodes in earlier versions. Its certificates may still be valid."""
+
+INSTALLER = "quorate:installer"
+"""The user of the certificates that tasks get for some minutes. No person can have this name."""
 
 GROUP_PREFIX = "quorate:issued-after:"
 """With the time of a ban, this is the group that exempts a later certificate of the same user. The CA has signed it."""
@@ -33,7 +37,7 @@ REFUSAL = "{'access is revoked': true}[request.user]"
 
 _KUBELET_PREFIX = "system:node:"
 _KUBELET_USER = re.compile(rf'"{_KUBELET_PREFIX}([^"]+)"')
-_PLAIN_NAME = re.compile(rf"({_expulsion.USER_PREFIX})?[\w.:@-]{{1,253}}", re.ASCII)
+_PLAIN_NAME = re.compile(rf"({_expulsion.USER_PREFIX})?[\w.:@-]{{1,253}}|{_expulsion.USER_PREFIX}\*", re.ASCII)
 
 
 def get_node_users(host: str) -> dict[str, str]:
@@ -53,8 +57,23 @@ def list_revocations(bans: Iterable[_expulsion.Expulsion]) -> dict[str, str]:
     return times
 
 
+def find_revocation_time(revocations: Mapping[str, str], user: str) -> str:
+    """Return when the certificates of a user were last revoked, alone or with those of everyone. Empty if never."""
+    return max(revocations.get(user, ""), revocations.get(_expulsion.EVERYONE, ""))
+
+
+def is_revoked(revocations: Mapping[str, str], user: str, *, groups: Iterable[str]) -> bool:
+    """Return whether API servers refuse a person's certificate with these groups."""
+    times = [group.removeprefix(GROUP_PREFIX) for group in groups if group.startswith(GROUP_PREFIX)]
+    return max(times, default="") < find_revocation_time(revocations, user)
+
+
 def build_authorization_config(
-    hosts: Collection[str], *, unreachable: str, revocations: Mapping[str, str] | None = None
+    hosts: Collection[str],
+    *,
+    unreachable: str,
+    revocations: Mapping[str, str] | None = None,
+    pool_names: Collection[str] = (),
 ) -> dict[str, Any]:
     """Build the AuthorizationConfiguration of API servers.
 
@@ -62,8 +81,10 @@ def build_authorization_config(
         hosts: the names of the expelled hosts.
         unreachable: the path of a kubeconfig with an unreachable server. A webhook needs one, even if it is not called.
         revocations: users whose certificates count only if they were issued after a time.
+        pool_names: the patterns of the names of the nodes of pools.
     """
     times = dict(revocations or {})
+    time_for_everyone = times.pop(_expulsion.EVERYONE, "")
     for host in hosts:
         times.update(dict.fromkeys(get_node_users(host), NEVER))
     if any(user.startswith(_KUBELET_PREFIX) for user in times):
@@ -72,6 +93,9 @@ def build_authorization_config(
     for number, part in enumerate(_split(times)):
         name = f"expelled-hosts-{number}" if number else "expelled-hosts"
         authorizers.append(_build_ban_webhook(name, _build_user_condition(part), unreachable))
+    if time_for_everyone:
+        is_banned = _build_everyone_condition(time_for_everyone, pool_names)
+        authorizers.append(_build_ban_webhook("expelled-hosts-everyone", is_banned, unreachable))
     authorizers += [{"type": "Node", "name": "node"}, {"type": "RBAC", "name": "rbac"}]
     return {
         "apiVersion": "apiserver.config.k8s.io/v1",
@@ -119,6 +143,23 @@ def _build_user_condition(times: Mapping[str, str]) -> str:
     prefix = json.dumps(GROUP_PREFIX)
     is_later = f"request.groups.exists(group, group.startsWith({prefix}) && group >= {prefix} + bans[request.user])"
     return f"[{json.dumps(times)}].exists(bans, request.user in bans && !{is_later})"
+
+
+def _build_everyone_condition(time: str, pool_names: Collection[str]) -> str:
+    """Return an expression that is true for each client certificate, unless it was issued after a time.
+
+    The ID of the credential tells a certificate from a token. The signer of pools adds no group, so their nodes are
+    exempt by name. No host of the inventory has such a name.
+    """
+    credential_ids = "request.extra[?'authentication.kubernetes.io/credential-id'].orValue([])"
+    conditions = [
+        f"{credential_ids}.exists(id, id.startsWith('X509SHA256='))",
+        f"!request.groups.exists(group, group.startsWith('{GROUP_PREFIX}') && group >= '{GROUP_PREFIX}{time}')",
+        f"request.user != '{INSTALLER}'",
+    ]
+    pool_users = [_KUBELET_PREFIX + build_name_regex(names) for names in sorted(pool_names)]
+    conditions.extend(f"!request.user.matches('^{users}$')" for users in pool_users)
+    return " && ".join(conditions)
 
 
 def _build_ban_webhook(name: str, is_banned: str, unreachable: str) -> dict[str, Any]:

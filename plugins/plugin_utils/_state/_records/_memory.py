@@ -46,6 +46,7 @@ class Memory:
         versions: The versions that follow from the reports, for a cluster that has no record of them.
         installed: The versions that were installed last, according to the checksum file.
         checkout: The inventory, if the run applies its settings.
+        planned_bans: Lines that the record of bans gets after the preflight, and before any certificate is signed.
     """
 
     secrets: list[str] = dataclasses.field(default_factory=list)
@@ -67,6 +68,7 @@ class Memory:
     versions: dict[str, str] = dataclasses.field(default_factory=dict)
     installed: dict[str, str] = dataclasses.field(default_factory=dict)
     checkout: _applied.Checkout | None = None
+    planned_bans: list[str] = dataclasses.field(default_factory=list)
 
     def sign_document(self) -> str:
         """Return the document as the hosts store it.

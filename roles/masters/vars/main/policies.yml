@@ -40,7 +40,9 @@ __masters_admission_settings: >-
   | quorate.kubernetes.merge_settings(masters_admission_config | quorate.kubernetes.as_declared('masters_admission_config')) }}
 
 # Node and RBAC. Before them comes a webhook that denies banned hosts.
-__masters_authorization: "{{ __masters_expelled | quorate.kubernetes.authorization_config(unreachable=__masters_unreachable_path) }}"
+__masters_authorization: >-
+  {{ __masters_expelled | quorate.kubernetes.authorization_config(unreachable=__masters_unreachable_path, pool_names=__masters_pool_names) }}
+__masters_pool_names: "{{ cluster_topology.pools.values() | map(attribute='names') | list }}"
 __masters_expelled: "{{ lookup('quorate.kubernetes.expelled_hosts', masters_pki_directory, files=__masters_other_files, planned=__masters_planned_bans) }}"
 __masters_other_files: "{{ __masters_read.results | default([]) | selectattr('content', 'defined') | map(attribute='content') | map('b64decode') | list }}"
 

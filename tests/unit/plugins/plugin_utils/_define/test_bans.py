@@ -174,3 +174,16 @@ def test_new_ban_lasts_until_the_ca_expires(store, tmp_path, record, verb, nodes
     for ban in _expulsion.parse("".join(lines)):
         assert ban.end == _expulsion.format_time(store.read_issuer("kubernetes").not_after)
         assert all(ban.time > earlier.time for earlier in _expulsion.parse(record))
+
+
+def test_revocation_for_everyone_lasts_without_the_record_and_exempts_new_certificates(store):
+    ban = _expulsion.Expulsion(_bans.EVERYONE, "2999-01-01T00:00:00Z", "3000-01-01T00:00:00Z", _expulsion.REVOKED)
+    bans = find(store, m1=f"# {ban}\n# {line(-5, 360, 'removed')}\n")
+    assert bans.hosts == ["w2"]
+    for user in ("admin", "system:node:w2", "system:kube-scheduler"):
+        assert bans.list_exempting_groups(user) == ["quorate:issued-after:2999-01-01T00:00:00Z"]
+
+    # It was made with a clock that was ahead. A later ban has to refuse the certificates with its group.
+    bans.record(apply=True)
+    [later] = _bans.plan_lines(["user/anna"], verb="revoked", nodes=(), directory=bans.directory, store=store)
+    assert later.startswith("user/anna revoked at 2999-01-01T00:00:01Z")
