@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any
 
-from ..plugin_utils._action import _arguments, _host_action, _package_action
+from ..plugin_utils._action import _arguments, _host_action, _package_action, _printed_result
 from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._run_files import _executions, _journal
 
@@ -46,4 +46,5 @@ class ActionModule(_package_action.PackageAction):
             result = _host_action.run_on_connection(self, lambda: action.run(task_vars=variables), variables=variables)
         finally:
             action.cleanup()
+        result = _printed_result.hide_in_diff(result)
         return _host_action.with_allowed_facts(result, facts=frozenset(), shared=bool(self._task.run_once))

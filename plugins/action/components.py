@@ -12,7 +12,7 @@ from typing import Any
 
 from ..module_utils._components import _model, _plan
 from ..module_utils._host_observation import Observation, Sections
-from ..plugin_utils._action import _host_action
+from ..plugin_utils._action import _host_action, _printed_result
 from ..plugin_utils._common import _inventory_sources
 from ..plugin_utils._common._facts import _observation
 from ..plugin_utils._common._run_files import _journal
@@ -120,6 +120,8 @@ class ActionModule(_host_action.HostAction):
 
         actions = _progress.parse_actions(result.get("actions"), components)
         reasons = _progress.parse_reasons(result.get("reasons"), components)
+        settings = _printed_result.hide_in_settings(_progress.parse_settings(result.get("settings"), components))
+        result["settings"] = settings
         before = _observation.get_current(task_vars)
         returned = _observation.get_returned_sections(result)
         if result.get("changed") and returned:
@@ -137,7 +139,7 @@ class ActionModule(_host_action.HostAction):
                 reasons=reasons,
                 repairs=repairs,
                 downtimes=downtimes,
-                settings=_progress.parse_settings(result.get("settings"), components),
+                settings=settings,
             )
 
         # In check mode, the summary has the reasons.

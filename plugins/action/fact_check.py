@@ -15,7 +15,7 @@ from ..plugin_utils._action import _base
 from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _observation
 from ..plugin_utils._common._plain import to_plain
-from ..plugin_utils._settings._variables import _shadowing_facts
+from ..plugin_utils._settings._variables import _shadowing_facts, _vaulted_values
 
 REPLACED = "a fact that only the collection may set was replaced (host_observation or pki_authorities)"
 REMEDY = "Find the task of the hook that brings this fact: if a module returned it, the host may be compromised"
@@ -41,10 +41,11 @@ class ActionModule(_base.LocalAction):
         hostvars = task_vars["hostvars"]
         run = _observation.get_run_id(task_vars)
         hosts = sorted(task_vars["groups"]["all"])
-        digests = {
-            host: digest_own_facts(_ansible.get_raw_variables(hostvars, host), run=run)
-            for host in task_vars["ansible_play_batch"]
-        }
+        variables = {host: _ansible.get_raw_variables(hostvars, host) for host in task_vars["ansible_play_batch"]}
+        digests = {host: digest_own_facts(variables[host], run=run) for host in variables}
+        if arguments["digests"]:
+            # A hook has run since, and may have loaded variables.
+            _vaulted_values.search(self, task_vars, hosts=variables)
         problems = _shadowing_facts.find_problems(hostvars, dict.fromkeys([*hosts, "localhost"]))
         earlier_digests = arguments["digests"]
         replaced = [host for host, current in digests.items() if earlier_digests.get(host, current) != current]

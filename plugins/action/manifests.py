@@ -8,24 +8,24 @@ It reads files, text and templates, and contacts the host only if objects differ
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import os
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ansible.utils.display import Display
-
 from ..module_utils._host_observation import Observation
 from ..module_utils._kubernetes import _manifests_plan, _object_record
 from ..module_utils._problem import MAX_SHOWN_PROBLEMS
-from ..plugin_utils._action import _api, _base
+from ..plugin_utils._action import _api, _base, _printed_result
 from ..plugin_utils._common._facts import _observation
-from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._common._formats import _text_mask
+from ..plugin_utils._common._run_files import _journal, _vaulted
 from ..plugin_utils._plan._run import _run_plan
 from ..plugin_utils._settings._manifests import _object_diff, _reader
 from ..plugin_utils._settings._manifests._model import Manifest, ManifestSource
 from ..plugin_utils._settings._values import _text_values
-from ..plugin_utils._settings._variables import _templates
+from ..plugin_utils._settings._variables import _templates, _vaulted_values
 from ..plugin_utils._state._pki import _authority
 
 CONTROL_NODE_OPTIONS = ("files", "objects", "relative_to", "templates", "text")
@@ -57,7 +57,7 @@ def read_objects(
     )
     result = _reader.read(manifest_input, loader=loader)
     for warning in result.warnings[:MAX_SHOWN_PROBLEMS]:
-        Display().warning(warning)
+        _vaulted.HidingDisplay().warning(warning)
     if result.problems:
         raise _base.Refused(result.format_problems())
     return result.objects
@@ -107,6 +107,23 @@ def _add_to_journal(
         )
 
 
+def _hide_encrypted_files(result: dict[str, Any], objects: Iterable[Manifest]) -> dict[str, Any]:
+    """Hide the values of the objects from encrypted files, except those that name an object.
+
+    They are hidden only in this result, because most of them are ordinary words elsewhere.
+    """
+    texts: set[str] = set()
+    names = set()
+    for manifest in objects:
+        names.update(dataclasses.astuple(_manifests_plan.identify(manifest)))
+        if manifest.is_encrypted:
+            texts.update(_vaulted_values.list_texts(manifest))
+    if not texts:
+        return result
+    forms = _text_mask.list_forms(_text_mask.list_encodings(texts - names))
+    return _printed_result.hide(result, _text_mask.TextMask(forms))
+
+
 class ActionModule(_api.ApiAction):
     """Send plain objects and a client certificate to the host."""
 
@@ -128,6 +145,8 @@ class ActionModule(_api.ApiAction):
             _add_to_journal(
                 self.notes, objects, reported=result.get("objects") or (), action="apply" if present else "delete"
             )
+        if result.get("executions") != 0:
+            result = _hide_encrypted_files(result, objects)
         # Users may read the diff of their own tasks from the result.
         if self._task.diff and isinstance(result.get("diff"), list) and self.is_task_of_collection(task_vars):
             result["diff"] = _object_diff.shorten_module_diff(result["diff"], is_verbose=self.is_verbose)

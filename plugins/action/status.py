@@ -21,6 +21,7 @@ from ..plugin_utils._action import _base, _contact
 from ..plugin_utils._common import _ansible, _git, _inventory_sources, _local
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._facts._cluster_topology import Topology
+from ..plugin_utils._common._run_files import _vaulted
 from ..plugin_utils._operations._backup import _snapshot_files
 from ..plugin_utils._report import _timers
 from ..plugin_utils._report._status import (
@@ -321,11 +322,14 @@ def _write_files(report: StatusReport, directory: str, *, sources: Sequence[str]
             f"status.json and status.html were not written, because Ansible reads the files in {directory} as inventory. Add '^{os.path.basename(directory)}$' "
             "to ignore_patterns in the section [inventory] of ansible.cfg, or set status_directory to a directory outside of the inventory."
         )
+    mask = _vaulted.get_mask()
     try:
         _local.make_private_directory(directory)
         _git.ignore(directory, "status.json", "status.html")
-        _local.write_private(str(Path(directory, "status.json")), (json.dumps(report, indent=1) + "\n").encode())
-        _local.write_private(str(Path(directory, "status.html")), _page.render_page(report).encode())
+        _local.write_private(
+            str(Path(directory, "status.json")), (json.dumps(mask.hide_in(report), indent=1) + "\n").encode()
+        )
+        _local.write_private(str(Path(directory, "status.html")), mask.hide(_page.render_page(report)).encode())
     except _local.LocalError as error:
         return str(error)
     return ""

@@ -22,7 +22,7 @@ from ..plugin_utils._settings import _inventory_checks, _topology
 from ..plugin_utils._settings._model import GROUPS
 from ..plugin_utils._settings._playbook import Playbook
 from ..plugin_utils._settings._run_settings import RunSettings
-from ..plugin_utils._settings._variables import _drain_settings, _expressions, _pool_settings
+from ..plugin_utils._settings._variables import _drain_settings, _expressions, _pool_settings, _vaulted_values
 from ..plugin_utils._settings._versions import _trial_checks, _version_reach
 from ..plugin_utils._state import _checkout
 from ..plugin_utils._state._lock import _run_lock, _waiting
@@ -83,6 +83,7 @@ class ActionModule(_base.LocalAction):
         variables = {host: _ansible.get_raw_variables(hostvars, host) for host in hosts}
         if _is_second_playbook(variables.values(), run=arguments["run"]):
             return {"failed": True, "msg": SECOND_PLAYBOOK}
+        _vaulted_values.search(self, task_vars, hosts=variables)
 
         run = _checkout.read_settings(self, arguments, task_vars, variables=variables)
         if problems := run.problems or _check_copy(run):

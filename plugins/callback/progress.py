@@ -44,7 +44,7 @@ from ansible.plugins.callback import CallbackBase
 
 from ..plugin_utils._action import _contact
 from ..plugin_utils._common import _ansible
-from ..plugin_utils._common._run_files import _journal, _new_hosts
+from ..plugin_utils._common._run_files import _journal, _new_hosts, _vaulted
 from ..plugin_utils._report import _run_report, _summary
 
 
@@ -63,6 +63,7 @@ class CallbackModule(CallbackBase):
 
     def __init__(self, *arguments: object, **options: object) -> None:
         super().__init__(*arguments, **options)
+        self._display = _vaulted.HidingDisplay()
         self._running: dict[tuple[str, str], _run_report.Started] = {}
         self._running_lock = threading.Lock()
 

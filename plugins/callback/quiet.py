@@ -27,6 +27,7 @@ from typing import Any
 from ansible.plugins.callback.default import CallbackModule as DefaultCallback
 
 from ..plugin_utils._common import _ansible
+from ..plugin_utils._common._run_files import _vaulted
 
 
 class CallbackModule(DefaultCallback):
@@ -38,6 +39,10 @@ class CallbackModule(DefaultCallback):
 
     # The last task whose name the default output has printed.
     _last_task_banner: str | None
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._display = _vaulted.HidingDisplay()
 
     def set_options(self, *arguments: Any, **options: Any) -> None:
         super().set_options(*arguments, **options)

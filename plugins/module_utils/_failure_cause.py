@@ -112,4 +112,6 @@ def _grep(pattern: str, lines: Sequence[str]) -> list[str]:
 
 def _sanitize(line: str) -> str:
     single_line = line.replace("\t", " ").replace("\n", " ")
-    return strip_unprintable(single_line)[:MAX_LINE_LENGTH]
+    printable = strip_unprintable(single_line)
+    # The control node recognizes a truncated secret by the dots.
+    return printable if len(printable) <= MAX_LINE_LENGTH else printable[: MAX_LINE_LENGTH - 3] + "..."

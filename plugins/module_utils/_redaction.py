@@ -73,7 +73,7 @@ class Redactor:
         encodings: set[str] = set()
         for value in values:
             if len(value) >= MIN_SECRET_LENGTH and value not in BOOLEAN_WORDS:
-                encodings.update(_list_encodings(value))
+                encodings.update(list_encodings(value))
         # The longest first, because one may contain another.
         self._secrets = sorted(encodings, key=lambda secret: (-len(secret), secret))
 
@@ -93,7 +93,7 @@ class Redactor:
         return _BASE64.sub(_mask_if_random, text)
 
 
-def _list_encodings(value: str) -> Iterator[str]:
+def list_encodings(value: str) -> Iterator[str]:
     """Yield the forms in which a value may appear in a log or a unit file."""
     json_escaped = json.dumps(value)[1:-1]
     raw = value.encode("utf-8", "replace")

@@ -17,8 +17,9 @@ from ansible.plugins.action import ActionBase
 
 from .._common import _ansible, _local
 from .._common._facts import _cluster_topology, _observation
-from .._common._run_files import _journal, _new_hosts
-from . import _arguments, _contact, _short_diff
+from .._common._run_files import _journal, _new_hosts, _vaulted
+from .._settings._variables import _vaulted_values
+from . import _arguments, _contact, _printed_result, _short_diff
 
 MAX_DETAILS = 100
 """A host may return a plan of any length."""
@@ -57,6 +58,10 @@ class Action(ActionBase):
 
     notes: _journal.Notes
 
+    def __init__(self, *arguments: Any, **options: Any) -> None:
+        super().__init__(*arguments, **options)
+        self._display = _vaulted.HidingDisplay()
+
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Do the work of the task, and return its result. Subclasses implement this instead of C(run)."""
         raise NotImplementedError
@@ -80,15 +85,19 @@ class Action(ActionBase):
             _ansible.turn_off_diff(self)
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.notes = _journal.Notes(self._describe_task(phase, task_vars), run=_observation.get_run_id(task_vars))
+        if not (self.is_task_of_collection(task_vars) and _cluster_topology.find_topology(task_vars)):
+            # The check of the inventory has not seen the variables of this task.
+            _vaulted_values.search(self, task_vars, hosts={})
 
         expected_errors: tuple[type[Exception], ...] = (Refused, _local.LocalError, *self.ERRORS)
-        try:
-            result.update(self.perform(task_vars))
-        except expected_errors as error:
-            result.update(failed=True, msg=str(error))
-        except AnsibleActionFail:
-            self._write_journal({"failed": True}, task_vars)
-            raise
+        with _printed_result.hide_in_errors():
+            try:
+                result.update(self.perform(task_vars))
+            except expected_errors as error:
+                result.update(failed=True, msg=str(error))
+            except AnsibleActionFail:
+                self._write_journal({"failed": True}, task_vars)
+                raise
         self._write_journal(result, task_vars)
         if result.get("failed") and result.get("msg"):
             result["msg"] = _match_journal(str(result["msg"]))
@@ -101,7 +110,7 @@ class Action(ActionBase):
             result["changed"] = False
         elif self._task.diff and result.get("diff") and self._should_shorten_diff(task_vars):
             result["diff"] = _short_diff.shorten(result["diff"], self.notes, _cluster_topology.get_topology(task_vars))
-        return result
+        return _printed_result.hide_vaulted(result, is_verbose=self.is_verbose)
 
     def perform_other(self, module: str, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
         """Run another action of the collection as a part of this task, and return its result."""

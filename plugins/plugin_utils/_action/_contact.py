@@ -27,8 +27,8 @@ MAX_SHOWN_COMMANDS = 5
 MAX_ERROR_LENGTH = 20_000
 """A host may return output of any length. The cause is at its end."""
 
-LOST_ERROR = re.compile(r"Data could not be sent to remote host .*(Broken pipe|over SSH\.)")
-"""If ssh ends before Ansible has sent its input, Ansible drops the output of ssh."""
+LOST_ERROR = re.compile(r"Data could not be sent to remote host .*(Broken pipe|over SSH\.)|<error censored")
+"""Ansible drops the output of ssh if that ends before it has got its input, or if the connection is censored."""
 
 OLD_PYTHON = ("Ansible requires Python", "ansible-core requires a minimum of Python")
 """How Ansible's own code in a module refuses to run."""

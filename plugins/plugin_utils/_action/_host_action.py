@@ -14,8 +14,8 @@ from ansible.plugins.action import ActionBase
 
 from .._common import _ansible
 from .._common._facts import _observation
-from .._common._run_files import _executions, _journal
-from . import _base, _contact, _contact_causes
+from .._common._run_files import _executions, _journal, _vaulted
+from . import _base, _contact, _contact_causes, _printed_result
 
 INTERPRETER = "ansible_python_interpreter"
 
@@ -30,6 +30,8 @@ KEEPALIVES = "-o ServerAliveInterval=10 -o ServerAliveCountMax=3"
 
 Its run would hold the lock that the playbook heal needs.
 """
+
+RAW_VERBOSITY = 3
 
 
 class HostAction(_base.Action):
@@ -76,7 +78,7 @@ class HostAction(_base.Action):
         if problem := _observation.find_problem(result):
             message = f"This host returned invalid data ({problem}). The data is ignored. The host may be compromised."
             return {"failed": True, "msg": message}
-        return result
+        return _printed_result.hide_in_diff(result)
 
     def _low_level_execute_command(self, *args: Any, **kwargs: Any) -> Any:
         count_execution(self, kind=_executions.COMMAND, name=self._task.action)
@@ -120,7 +122,7 @@ def _run_with_remedy(action: ActionBase, work: Callable[[], dict[str, Any]], *, 
         if _lacks_root(action):
             problem = _contact_causes.NOT_ROOT
         else:
-            result = work()
+            result = _run_without_raw_output(action, work)
             problem = _contact.explain_result(result, action._connection, host=host)
     except AnsibleError as error:
         if _contact.LOST_ERROR.search(str(error)):
@@ -135,6 +137,16 @@ def _run_with_remedy(action: ActionBase, work: Callable[[], dict[str, Any]], *, 
         if remembers:
             _contact.remember(host, problem)
     return {"failed": True, "msg": str(problem)} if problem else result
+
+
+def _run_without_raw_output(action: ActionBase, work: Callable[[], dict[str, Any]]) -> dict[str, Any]:
+    """With -vvv, the connection may print the answer of a host before vaulted texts can be hidden in it."""
+    if not _vaulted.is_vault_used() or _ansible.masks_secrets():
+        return work()
+    if max(action._display.verbosity, action._display.log_verbosity) < RAW_VERBOSITY:
+        return work()
+    with _ansible.censor_connection(action._connection):
+        return work()
 
 
 def _explain_by_second_login(action: ActionBase, *, host: str) -> _contact_causes.ContactFailure | None:

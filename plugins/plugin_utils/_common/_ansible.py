@@ -10,6 +10,7 @@ a real playbook, on each supported version of ansible-core. It also finds privat
 from __future__ import annotations
 
 import contextlib
+import importlib.util
 import os
 import signal
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -17,8 +18,12 @@ from pathlib import Path
 from typing import Any
 
 from ansible import constants, context
+from ansible._internal._datatag._tags import Origin
 from ansible.errors import AnsibleError
-from ansible.parsing.vault import VaultLib, VaultSecret
+from ansible.parsing.vault import VaultHelper, VaultLib, VaultSecret, VaultSecretsContext
+from ansible.template import is_trusted_as_template
+
+_SECRETS_MODULE = "ansible.module_utils.secrets"
 
 
 def get_raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
@@ -258,6 +263,61 @@ def get_play_hosts(play: Any, *, all_batches: bool = False) -> list[str]:
     """Return the hosts of the batch that a play is about to run."""
     inventory = play.get_variable_manager()._inventory
     return [host.name for host in inventory.get_hosts(play.hosts, ignore_restrictions=all_batches)]
+
+
+def is_encrypted_value(value: Any) -> bool:
+    """Return whether a raw value was written with C(!vault). C(str) decrypts it, or raises C(AnsibleError)."""
+    return VaultHelper.get_ciphertext(value, with_tags=False) is not None
+
+
+def get_source_file(value: Any) -> str:
+    """Return the path of the file from which Ansible has read a raw value. Empty if it has another origin."""
+    origin = Origin.get_tag(value)
+    return str(origin.path or "") if origin else ""
+
+
+def is_trusted_template(value: Any) -> bool:
+    """Return whether a raw value is a text that Ansible would evaluate. It never evaluates one from a host."""
+    return isinstance(value, str) and bool(is_trusted_as_template(value))
+
+
+def has_vault_password() -> bool:
+    """Return whether the run was given a password for Ansible Vault."""
+    vault = VaultSecretsContext.current(optional=True)
+    return bool(vault and vault.secrets)
+
+
+def masks_secrets() -> bool:
+    """Return whether Ansible masks registered secrets, and prints no raw answer of a host. Both came with 2.22."""
+    return importlib.util.find_spec(_SECRETS_MODULE) is not None
+
+
+def register_secrets(texts: Collection[str]) -> None:
+    """Make Ansible hide these texts in all of its output, if it can."""
+    if masks_secrets():
+        importlib.import_module(_SECRETS_MODULE).register_secrets(texts)
+
+
+def get_warning_text(warning: Any) -> str:
+    """Return the text of a warning in a result. Those of modules are objects."""
+    return str(warning.event.msg if hasattr(warning, "event") else warning)
+
+
+def omit_from_verbose_output(result: dict[str, Any]) -> None:
+    """Keep C(-v) from printing the values of a successful result. Its diff and its warnings are still printed."""
+    result["_ansible_verbose_override"] = True
+
+
+@contextlib.contextmanager
+def censor_connection(connection: Any) -> Iterator[None]:
+    """Keep C(-vvv) from printing what a host answers in a block. The errors of ssh are then censored too."""
+    play_context = connection._play_context
+    previous = play_context.no_log
+    play_context.no_log = True
+    try:
+        yield
+    finally:
+        play_context.no_log = previous
 
 
 def create_vault(passphrase: str) -> Any:

@@ -32,7 +32,8 @@
     loop_var: __cluster_variable
   # Sets it for all hosts of the play, unless hosts need values of their own.
   run_once: "{{ __cluster_converted | length == 0 }}"
-  no_log: "{{ __cluster_converted | length > 0 }}"
+  # Any setting may come from a vault.
+  no_log: true
   vars:
     # Ansible evaluates these keywords also if a condition skips the playbook.
     __cluster_converted: "{{ __cluster_checked.converted | default({}) }}"

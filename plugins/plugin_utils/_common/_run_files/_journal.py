@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from .._plain import to_plain
-from . import _run_folder
+from . import _run_folder, _vaulted
 
 # The phases of a run. In the first and the last one, tasks only compare.
 PREVIEW = "preview"
@@ -147,8 +147,8 @@ class Notes:
             name=name,
             action=action,
             content=content_digest,
-            details=[str(line) for line in details],
-            reason=reason,
+            details=[_vaulted.hide(str(line)) for line in details],
+            reason=reason and _vaulted.hide(reason),
             downtime=downtime,
             implied_by=list(implied_by),
         )

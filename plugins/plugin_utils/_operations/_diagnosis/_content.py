@@ -18,6 +18,7 @@ from ....module_utils import _redaction
 from ....module_utils._diagnosis import _observe
 from ....module_utils._host_observation import Observation
 from ....module_utils._problem import show_hosts, to_one_line
+from ..._common._run_files import _vaulted
 from ..._observe._preflight import _upgrade
 from ._answers import UnitsReport
 
@@ -97,12 +98,15 @@ class DiagnosisArchive:
     hosts: list[str] = dataclasses.field(default_factory=list)
     gaps: dict[tuple[str, str], list[str]] = dataclasses.field(default_factory=dict)
 
+    def _redact(self, text: str) -> str:
+        return self.redactor.redact(_vaulted.hide(text))
+
     def add_text(self, path: str, text: str) -> None:
-        redacted = self.redactor.redact(text)
+        redacted = self._redact(text)
         printable = _CONTROL_CHARACTERS.sub("", redacted)
         # Control characters may have split a secret.
         if printable != redacted:
-            printable = self.redactor.redact(printable)
+            printable = self._redact(printable)
         self.files[path] = printable.encode("utf-8", "replace")
 
     def add_data(self, path: str, data: Any) -> None:
@@ -131,7 +135,7 @@ class DiagnosisArchive:
 
     def add_gap(self, part: str, reason: str, hosts: Iterable[str] = ()) -> None:
         """Note that a part of the archive is missing. Hosts with the same reason share a line."""
-        safe_reason = to_one_line(self.redactor.redact(reason[:MAX_REASON_LENGTH]))
+        safe_reason = to_one_line(self._redact(reason[:MAX_REASON_LENGTH]))
         self.gaps.setdefault((part, safe_reason), []).extend(hosts)
 
     def redact_data(self, data: Any) -> Any:
@@ -146,7 +150,7 @@ class DiagnosisArchive:
             if not isinstance(value, str):
                 return value
             if value not in cache:
-                cache[value] = self.redactor.redact(value)
+                cache[value] = self._redact(value)
             return cache[value]
 
         return redact(data)

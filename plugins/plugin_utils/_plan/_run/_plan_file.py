@@ -17,7 +17,7 @@ from typing import Any, TypedDict, cast
 
 from ....module_utils._components._plan import UNCHANGED
 from ....module_utils._problem import show_hosts, to_one_line
-from ..._common._run_files import _journal
+from ..._common._run_files import _journal, _vaulted
 from ..._common._run_files._journal import CLUSTER, Change, digest
 from .._rollout._rollout_plan import HostPlan
 from . import _model
@@ -139,12 +139,12 @@ def build_document(
         result = NO_DRIFT
     document: Document = {
         "format": FORMAT,
-        "cluster": cluster,
+        "cluster": _vaulted.hide(cluster),
         "playbook": playbook,
         "result": result,
         "not_compared": absent_hosts,
         "changes": entries,
-        "order": [to_one_line(line) for line in order],
+        "order": [to_one_line(_vaulted.hide(line)) for line in order],
         "hooks": {name: _sign(key, [name, file_digest]) for name, file_digest in sorted(hooks.items())},
         "key_id": _sign(key, "key_id"),
         "signature": "",
@@ -169,7 +169,11 @@ def _build_entries(changes: Iterable[Change], key: bytes) -> list[Entry]:
             # The host and the name are signed too, so that equal digests do not reveal equal secrets.
             digests[host] = _sign(key, [host, kind, name, sorted(contents)])
         hosts = [host for host in digests if host != CLUSTER]
-        entries.append(Entry(kind=kind, name=name, action=action, details=list(details), hosts=hosts, digests=digests))
+        # The digests cover the real name.
+        shown_name = _vaulted.hide(name)
+        entries.append(
+            Entry(kind=kind, name=shown_name, action=action, details=list(details), hosts=hosts, digests=digests)
+        )
     return entries
 
 

@@ -46,9 +46,7 @@ def read_files(entries: Iterable[str], *, directory: str, loader: Any, result: R
             )
         for name in names:
             try:
-                yield ManifestSource(
-                    strip_unprintable(name), _read_file(os.path.join(directory, name), loader), is_file=True
-                )
+                yield _read_file(os.path.join(directory, name), loader, name=strip_unprintable(name))
             except ManifestReadError as error:
                 result.add_problem(strip_unprintable(name), error.what, error.remedy)
 
@@ -104,7 +102,7 @@ def _build_read_error(error: OSError) -> ManifestReadError:
     )
 
 
-def _read_file(path: str, loader: Any) -> bytes:
+def _read_file(path: str, loader: Any, *, name: str) -> ManifestSource:
     """Read a file, and decrypt it if it is encrypted with Ansible Vault."""
     try:
         status = os.stat(path)
@@ -116,11 +114,11 @@ def _read_file(path: str, loader: Any) -> bytes:
             raise _documents.build_size_error()
         content = Path(path).read_bytes()
         if not content.startswith(b"$ANSIBLE_VAULT"):
-            return content
+            return ManifestSource(name, content, is_file=True)
         # Ansible would resolve .. before symbolic links.
         decrypted = loader.get_real_file(os.path.realpath(path))
         try:
-            return Path(decrypted).read_bytes()
+            return ManifestSource(name, Path(decrypted).read_bytes(), is_file=True, is_encrypted=True)
         finally:
             loader.cleanup_tmp_file(decrypted)
     except OSError as error:

@@ -48,6 +48,7 @@ class ManifestSource:
     name: str
     content: bytes = dataclasses.field(repr=False)
     is_file: bool = False
+    is_encrypted: bool = False
 
     @classmethod
     def from_text(cls, name: str, text: str) -> ManifestSource:
@@ -71,6 +72,7 @@ class Manifest(dict[str, Any]):
 
     place: str = ""
     file: str = ""
+    is_encrypted: bool = False
 
 
 @dataclasses.dataclass

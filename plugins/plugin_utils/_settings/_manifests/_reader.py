@@ -116,6 +116,7 @@ def _add_document(result: ReadResult, document: Document, *, source: ManifestSou
             manifest = Manifest(value)
             manifest.place = _locate(source, document, path)
             manifest.file = source.name if source.is_file else ""
+            manifest.is_encrypted = source.is_encrypted
             result.objects.append(manifest)
 
 

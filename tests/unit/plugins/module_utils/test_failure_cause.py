@@ -61,5 +61,5 @@ def test_odd_lines_are_shown_safely() -> None:
         "{no json",
         "{}",
         "a[2Jb",
-        "x" * 800,
+        "x" * 797 + "...",
     ]

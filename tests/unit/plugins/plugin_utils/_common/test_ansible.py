@@ -297,6 +297,54 @@ def test_variable_of_an_include(tmp_path: Path) -> None:
     assert '"msg": "first"' in run_playbook(tmp_path, "-v").stdout
 
 
+HIDING_ACTION = """
+from pathlib import Path
+from ansible.plugins.action import ActionBase
+
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        with _ansible.censor_connection(self._connection):
+            self._low_level_execute_command("echo censored-$((1 + 1))")
+        self._low_level_execute_command("echo printed-$((1 + 1))")
+        warnings = self._execute_module("ansible.legacy.warns", {}, task_vars=task_vars)["warnings"]
+        seen = {"warnings": list(map(_ansible.get_warning_text, warnings)), "password": _ansible.has_vault_password()}
+        Path("seen").write_text(json.dumps(seen))
+        _ansible.register_secrets(["registered"])
+        result = {"changed": True, "data": "omitted", "diff": {"prepared": "a registered text"}}
+        _ansible.omit_from_verbose_output(result)
+        return result
+"""
+
+
+def test_what_hides_vaulted_texts(tmp_path: Path) -> None:
+    """C(test_vault_origins.py) tests the functions that tell the origin of a value."""
+    files = {
+        "action_plugins/hide.py": IMPORT + HIDING_ACTION,
+        "library/warns.py": MODULE.replace("module.exit_json", "module.warn('careful')\nmodule.exit_json"),
+        "book.yml": "[{hosts: all, gather_facts: false, tasks: [hide: {}]}]",
+        "ssh": SSH,
+    }
+    write_files(tmp_path, files)
+    (tmp_path / "ssh").chmod(0o755)
+    run = run_playbook(
+        tmp_path,
+        "--inventory=a,",
+        "--diff",
+        "-vvv",
+        ANSIBLE_PIPELINING="true",
+        ANSIBLE_PYTHON_INTERPRETER=sys.executable,
+        ANSIBLE_SSH_CONTROL_PATH_DIR=str(tmp_path / "control"),
+        ANSIBLE_SSH_EXECUTABLE=str(tmp_path / "ssh"),
+    )
+    output = run.stdout + run.stderr
+    can_mask = _ansible.masks_secrets()
+    assert [text in output for text in ("censored-2", "printed-2", "omitted")] == [False, not can_mask, False]
+    assert ("a $REDACTED$ text" if can_mask else "a registered text") in output
+    # A version that masks secrets takes the warnings of a module before the action gets its result.
+    expected = {"warnings": [] if can_mask else ["careful"], "password": False}
+    assert json.loads((tmp_path / "seen").read_text(encoding="utf-8")) == expected
+
+
 def test_vault_has_the_format_of_ansible_vault(tmp_path: Path) -> None:
     encrypted = _ansible.create_vault("right").encrypt(b"content")
     (tmp_path / "file").write_bytes(encrypted)
