@@ -294,7 +294,7 @@ bench-joins: tested-binaries ## measure how long 200 simulated machines of a poo
 	@PYTHONPATH=collections python -m tests.bench.joins $(ARGS)
 
 .PHONY: bench-throughput
-bench-throughput: integrated-binaries ## measure the traffic between two pods with and without pod-firewall; it needs root
+bench-throughput: integrated-binaries ## measure the traffic between two pods with and without the rules for pods; it needs root
 	@PYTHONPATH=collections python -m tests.bench.throughput $(ARGS)
 
 .PHONY: bench-waits

@@ -35,6 +35,7 @@ HOST_KINDS = (
     "network_policy",
     "node",
     "pool_approver",
+    "source_check",
     "virtual_address",
     "vxlan_filter",
 )
@@ -55,6 +56,9 @@ VXLAN_FILTER = "vxlan_filter"
 METADATA_FILTER = "metadata_filter"
 """Kinds of the nodes that accept VXLAN only from other nodes, and of those that keep pods from the metadata service."""
 
+SOURCE_CHECK = "source_check"
+"""The kind of the nodes that keep each pod to its own addresses."""
+
 STATIC_CONTAINERD = "static_containerd"
 """The kind of the nodes that get the static build of containerd."""
 
@@ -67,6 +71,7 @@ ADDONS = (STORAGE, ADDRESSES, INGRESS)
 POLICY_ENGINE = "kube-network-policies"
 POD_FIREWALL = "pod-firewall"
 POD_ISOLATION = "pod-isolation"
+POD_SOURCE_CHECK = "pod-source-check"
 
 SCRIPT_DIRECTORY = "/usr/local/lib/quorate/"
 """Where components have the Python scripts of the collection."""
@@ -319,6 +324,15 @@ COMPONENTS = (
         files=("rules.nft",),
         script="pod_firewall.py",
         table="inet pod-firewall",
+    ),
+    ComponentRow(
+        name=POD_SOURCE_CHECK,
+        package="python3",
+        kinds=(SOURCE_CHECK,),
+        program="python3",
+        files=("rules.nft",),
+        script="pod_source_check.py",
+        table="bridge pod-source-check",
     ),
     ComponentRow(
         name=POD_ISOLATION,

@@ -77,7 +77,7 @@ options:
           - What the kernel is checked for.
         type: list
         elements: str
-        choices: [flannel_iptables, flannel_nftables, iptables, ipvs, isolation, nftables, pod_firewall, policies]
+        choices: [flannel_iptables, flannel_nftables, iptables, ipvs, isolation, nftables, pod_firewall, policies, source_check]
         default: []
       ipv6:
         description:

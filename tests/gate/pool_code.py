@@ -24,6 +24,7 @@ HEADING = "# Written by `make confirm-refactoring` and `make raise-revision`. Ei
 SCRIPTS = (
     "roles/monitoring/files/host_metrics.py",
     "roles/node/files/pod_firewall.py",
+    "roles/node/files/pod_source_check.py",
     "roles/pools/files/load_agent.py",
 )
 

@@ -204,7 +204,7 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
         assert_ok(built.run("site", f"--extra-vars={same_settings}", inventory=inventory))
     after = read_main_pids(hosts)
     assert {name: {unit: after[name][unit] for unit in units} for name, units in processes.items()} == processes
-    assert after["m1"].keys() == processes["m1"].keys() | {"pod-firewall.service"}
+    assert after["m1"].keys() == processes["m1"].keys() | {"pod-firewall.service", "pod-source-check.service"}
     for name, units in processes.items():
         limits = run_command(hosts[name], f"systemctl show --value --property=StartLimitIntervalUSec {' '.join(units)}")
         assert set(limits.split()) == {"0"}, name

@@ -57,7 +57,7 @@ class NotReadyError(Exception):
 
 
 class ConfigurationError(_host.HostError):
-    """A running component refuses its new files. It has the former ones again, and was not restarted."""
+    """A component refuses its new files. It has the former ones again, and was neither started nor restarted."""
 
 
 class ComponentOnHost:
@@ -145,6 +145,20 @@ class ComponentOnHost:
             raise ConfigurationError(
                 f"{self._component.name} refuses its new configuration, so it keeps running with the former one. "
                 f"Correct the setting, and run again. It says:\n{objection}"
+            )
+
+    def check_traffic(self) -> None:
+        """Raise an error if the start of pod-source-check would cost a pod traffic, and put the former files back."""
+        name = self._component.name
+        if name != _component_table.POD_SOURCE_CHECK or not self.has_step("start", "restart"):
+            return
+        if losses := _dry_run.find_lost_traffic(self._component.unit):
+            self._restore()
+            if not self._record:
+                _files.remove_file(_observe.get_record_path(name))
+            raise ConfigurationError(
+                f"{name} was not changed, because pods would lose traffic. If such a pod routes for others, add its "
+                f"namespace to flannel_exempt_namespaces. Otherwise delete the pod. Then run again.\n{losses}"
             )
 
     def finish(self, *, wait: bool) -> None:
@@ -419,12 +433,14 @@ class ComponentApplier:
         """Write a component. Restart or reload it now if it runs, and otherwise leave its start to L(finish)."""
         if not (component.interrupts or component.reloads):
             component.prepare()
+            component.check_traffic()
             self._pending.append(component)
             return
         self.finish()
         try:
             component.prepare()
             component.check_configuration()
+            component.check_traffic()
             _activate([component])
             component.finish(wait=self._wait)
         except ConfigurationError:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: lets a program judge its new configuration while its former process still runs."""
+"""Private to quorate.kubernetes: lets a program judge its new configuration before that takes effect."""
 
 from __future__ import annotations
 
@@ -33,3 +33,11 @@ def find_objection(unit: str) -> str:
         return ""
     lines = result.err.splitlines()
     return "\n".join(_failure_cause.find_causes(lines) or lines[-1:]) or f"exit code {result.code}"
+
+
+def find_lost_traffic(unit: str) -> str:
+    """Let the program of pod-source-check count what it would drop. Return the pods that would lose traffic, if any."""
+    command = _unit_file.parse_command(unit)
+    if not command:
+        return "The command of its unit is not plain text, so nothing can be counted."
+    return _host.run([*command, "--count"], timeout=120).out.strip()

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: finds out which network features the kernel supports.
 
-An "ability" is a mode of kube-proxy or flannel, the enforcement of NetworkPolicies, or the isolation or firewall of pods.
+An "ability" is a mode of kube-proxy or flannel, the enforcement of NetworkPolicies, or a set of rules for pods.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ PROXY_MODES = (IPTABLES, IPVS, NFTABLES)
 FLANNEL_IPTABLES = "flannel_iptables"
 FLANNEL_NFTABLES = "flannel_nftables"
 POD_FIREWALL = "pod_firewall"
+SOURCE_CHECK = "source_check"
 POLICIES = "policies"
 ISOLATION = "isolation"
 
@@ -38,12 +39,14 @@ class KernelRequirements:
         options: options of its configuration, each with its module, if it can be one.
         rules: rules of nftables that need the same. They are checked if the configuration cannot be read.
         version: the oldest version.
+        family: the family of nftables that the rules are for.
         optional_modules: options that some kernels do without. They count only where they are modules.
     """
 
     options: Mapping[str, str]
     rules: str
     version: tuple[int, ...] = ()
+    family: str = "ip"
     optional_modules: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
@@ -79,6 +82,9 @@ REQUIREMENTS = {
     POD_FIREWALL: KernelRequirements(
         {**_map_options_to_modules("nf_tables", "nft_ct"), "NF_TABLES_INET": ""}, "ct status dnat drop", version=(4, 16)
     ),
+    SOURCE_CHECK: KernelRequirements(
+        {"NF_TABLES_BRIDGE": "nf_tables"}, "ether type arp drop", version=(4, 16), family="bridge"
+    ),
     POLICIES: KernelRequirements(
         {
             **_map_options_to_modules("nf_tables", "nft_ct", "nft_queue"),
@@ -106,6 +112,10 @@ EXPLANATIONS = {
     POD_FIREWALL: (
         "protect the pod network with nftables",
         "To do without that, set flannel_peer_networks: [0.0.0.0/0] for it, and in a pool node_metadata_addresses: []",
+    ),
+    SOURCE_CHECK: (
+        "keep pods to their own addresses",
+        "To do without that, set flannel_exempt_namespaces: ['*'] for it",
     ),
     POLICIES: (
         "enforce NetworkPolicies",
@@ -145,7 +155,7 @@ def observe(name: str) -> str | None:
 
     # A container sees the configuration of the kernel at best, but not its modules.
     if not configuration or os.path.exists("/run/systemd/container"):
-        return _check_nftables_rules(requirements.rules) if requirements.rules else None
+        return _check_nftables_rules(requirements.rules, family=requirements.family) if requirements.rules else None
 
     options = {**requirements.options, **requirements.optional_modules}
     modules = [module for option, module in options.items() if f"\nCONFIG_{option}=m" in configuration]
@@ -166,9 +176,11 @@ def _read_kernel_configuration(release: str) -> str:
     return ""
 
 
-def _check_nftables_rules(rules: str) -> str | None:
+def _check_nftables_rules(rules: str, *, family: str) -> str | None:
     """Let the kernel check rules without adding them. The result is like that of L(observe)."""
-    table = f"table ip quorate {{ chain check {{ {rules}; }}; }}"
+    # Some kernels notice only at a hook that they lack a family.
+    hook = "type filter hook prerouting priority 0; " if family == "bridge" else ""
+    table = f"table {family} quorate {{ chain check {{ {hook}{rules}; }}; }}"
     try:
         result = _host.run(["nft", "--check", table], check=False, timeout=10)
     except _host.HostError:

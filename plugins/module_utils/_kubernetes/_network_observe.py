@@ -50,7 +50,7 @@ def observe(options: Mapping[str, Any], *, components: Collection[str]) -> Netwo
 
 
 def list_needed_abilities(components: Collection[str], *, read: Callable[[str], bytes | None]) -> Iterator[str]:
-    """Yield the kernel features that pod-firewall, and the configuration files of kube-proxy and flannel, require."""
+    """Yield the kernel features that the rules for pods, and the configurations of kube-proxy and flannel, require."""
     proxy_config = read(PROXY_SETTINGS) or b""
     for mode in _abilities.PROXY_MODES:
         if f"\nmode: {mode}\n".encode() in proxy_config:
@@ -60,6 +60,8 @@ def list_needed_abilities(components: Collection[str], *, read: Callable[[str], 
         yield _abilities.FLANNEL_NFTABLES if config and config.nftables else _abilities.FLANNEL_IPTABLES
     if _component_table.POD_FIREWALL in components:
         yield _abilities.POD_FIREWALL
+    if _component_table.POD_SOURCE_CHECK in components:
+        yield _abilities.SOURCE_CHECK
 
 
 def observe_virtual_address(text: str) -> VirtualAddress:

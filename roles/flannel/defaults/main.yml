@@ -10,6 +10,9 @@ flannel_backend:
 # Networks from which a node accepts VXLAN, besides the addresses of the other nodes, such as those behind NAT. 0.0.0.0/0 turns the filter off.
 flannel_peer_networks: []
 
+# Namespaces whose pods may use other addresses than their own, as pods that route do. * turns the check off.
+flannel_exempt_namespaces: []
+
 # Where flannel writes its rules, and portmap those for hostPorts: iptables or nftables.
 # auto is nftables if the cluster was built with nftables for both flannel and kube-proxy. Older clusters have iptables.
 flannel_mode: auto

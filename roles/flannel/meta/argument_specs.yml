@@ -39,6 +39,13 @@ argument_specs:
         type: list
         elements: str
         default: []
+      flannel_exempt_namespaces:
+        description:
+          - Namespaces whose pods may use other addresses than their own, as pods that route do. They can send in the name of any pod.
+          - V(*) turns the check off, as a kernel without C(CONFIG_NF_TABLES_BRIDGE) needs.
+        type: list
+        elements: str
+        default: []
       flannel_mode:
         description:
           - Where flannel writes its rules, and the CNI plugin C(portmap) those for hostPorts.

@@ -35,12 +35,13 @@ def programs(package):
 
 
 class Namespace:
-    """A process with a network, /run and /var/lib of its own. All that it starts ends with the stack."""
+    """A process with a network, /run, /sys and /var/lib of its own. All that it starts ends with the stack."""
 
     def __init__(self, stack, command, **options):
         self.stack = stack
         script = (
-            f"mount -t tmpfs none /run && mount -t tmpfs none /var/lib && ip link set lo up && echo && exec {command}"
+            "mount -t tmpfs none /run && mount -t tmpfs none /var/lib && mount -t sysfs none /sys && "
+            f"ip link set lo up && echo && exec {command}"
         )
         self.process = self.start(
             ["unshare", "--net", "--mount", "sh", "-c", script],
@@ -155,7 +156,7 @@ class Node(Namespace):
     def subnet(self, key="SUBNET"):
         return ipaddress.ip_interface(self.settings()[key]).network
 
-    def add_pod(self, name, *, host_port=0):
+    def add_pod(self, name, *, host_port=0, pod_namespace="default", results="/var/lib/cni/results"):
         """What the container runtime and flannel's plugin do. Returns the addresses of the pod."""
         common, namespace = {"name": "cbr0", "cniVersion": "0.3.1"}, f"/run/netns/{name}"
         ranges = [[{"subnet": str(self.subnet(key))}] for key in ("SUBNET", "IPV6_SUBNET")]
@@ -183,11 +184,12 @@ class Node(Namespace):
             "ifName": "eth0",
             "networkName": "cbr0",
             "netns": namespace,
+            "cniArgs": [["K8S_POD_NAMESPACE", pod_namespace], ["K8S_POD_NAME", name]],
             "capabilityArgs": given,
             "result": result,
         }
         self.write(
-            f"/var/lib/cni/results/cbr0-{name}-eth0",
+            f"{results}/cbr0-{name}-eth0",
             json.dumps({**cached, "config": base64.b64encode(json.dumps(CNI).encode()).decode()}),
         )
         self.pods[name] = [one["address"].partition("/")[0] for one in result["ips"]]

@@ -85,8 +85,6 @@ def cluster(tmp_path_factory):
     with two_nodes(tmp_path_factory.mktemp("firewall"), Port=PORT, VNI=VNI) as (switch, first, second):
         switch.run(f"ip address add {STRANGER[1]}/64 dev switch nodad")
         second.run(f"ip address add {SECOND_ADDRESS}/24 dev eth0")
-        second.run("ip netns exec web sysctl -qw net.ipv4.ip_nonlocal_bind=1")
-        second.run(f"ip -netns web route add local {first.address} dev lo && ip -netns web link set lo up")
         for node in (first, second):
             node.run("for file in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >$file; done")
             # What kube-proxy does for a Service whose endpoint is the port of the tunnel.

@@ -235,7 +235,7 @@ def test_each_pool_has_its_own_firewall_networks(published):
     assert [one["firewall_networks"] for one in systems] == [None, [], ["10.0.0.0/16", "192.0.2.0/24"]]
     assert "br_netfilter" in systems[0]["modules"]
     assert (systems[0]["abilities"], systems[0]["allows_selinux"]) == (
-        ["iptables", "flannel_iptables", "pod_firewall"],
+        ["iptables", "flannel_iptables", "pod_firewall", "source_check"],
         False,
     )
 

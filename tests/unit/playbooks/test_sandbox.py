@@ -34,7 +34,7 @@ def test_basic_sandbox_gets_a_note_and_can_become_strict(tmp_path):
     del cluster.variables[SETTING]
     run = cluster.playbook("site").ok()
     units = find_sandboxed_units(run)
-    of_nodes = {"api-load-balancer", "flanneld", "kube-proxy", "pod-firewall"}
+    of_nodes = {"api-load-balancer", "flanneld", "kube-proxy", "pod-firewall", "pod-source-check"}
     of_masters = {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"}
     assert {name for host, name in units if host == worker} == of_nodes
     assert {name for host, name in units if host == "m1"} == of_nodes | of_masters

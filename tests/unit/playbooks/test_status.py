@@ -120,11 +120,14 @@ class Status:
         """Run the playbook. `results` replaces results of healthy hosts. None is a lost connection."""
         healthy: dict[str, list[Any]] = {
             f"{name} host_facts": [
-                observation(["etcd", "etcd_balancer", "master", "node", "vxlan_filter", "containerd"])
+                observation(["etcd", "etcd_balancer", "master", "node", "vxlan_filter", "source_check", "containerd"])
             ]
             for name in MASTERS
         }
-        healthy |= {f"{name} host_facts": [observation(["node", "vxlan_filter", "containerd"])] for name in WORKERS}
+        healthy |= {
+            f"{name} host_facts": [observation(["node", "vxlan_filter", "source_check", "containerd"])]
+            for name in WORKERS
+        }
         healthy |= {f"{name} cluster_info": [cluster()] for name in MASTERS}
         (self._actions / "results.json").write_text(json.dumps({**healthy, **results}), encoding="utf-8")
         (self._actions / "calls").unlink(missing_ok=True)
@@ -178,7 +181,7 @@ def status(tmp_path: Path) -> Status:
 
 
 def test_healthy_cluster(status: Status) -> None:
-    master = observation(["etcd", "etcd_balancer", "master", "node", "vxlan_filter", "containerd"])
+    master = observation(["etcd", "etcd_balancer", "master", "node", "vxlan_filter", "source_check", "containerd"])
     dns = {"servers": ["10.96.0.10"], "name_servers": ["192.0.2.53"], "name": "", "host": None, "pods": None}
     master["ansible_facts"]["host_observation"]["dns"] = dns
     code, output = status.run({"m1 host_facts": [master]})
@@ -203,7 +206,8 @@ def test_unreachable_hosts_are_findings(status: Status) -> None:
 
 def test_run_with_a_limit_fails_too(status: Status) -> None:
     code, output = status.run(
-        {"w1 host_facts": [observation(["node", "vxlan_filter", "containerd"], kubelet="failed")]}, "--limit=w1"
+        {"w1 host_facts": [observation(["node", "vxlan_filter", "source_check", "containerd"], kubelet="failed")]},
+        "--limit=w1",
     )
     assert code == 2, output
     assert "nodes         kubelet has failed on w1" in output
@@ -223,7 +227,7 @@ def test_run_waits_until_nothing_is_broken(status: Status) -> None:
         {
             "m3 host_facts": [
                 None,
-                observation(["etcd", "etcd_balancer", "master", "node", "vxlan_filter", "containerd"]),
+                observation(["etcd", "etcd_balancer", "master", "node", "vxlan_filter", "source_check", "containerd"]),
             ],
             "m1 cluster_info": [cluster("m3"), cluster()],
         },
@@ -244,7 +248,8 @@ def test_etcd_on_hosts_of_its_own(status: Status) -> None:
     api = cluster()
     etcd = {**api.pop("etcd"), "members": [{"name": "e1", "healthy": True, "leader": True}]}
     masters: dict[str, list[Any]] = {
-        f"{name} host_facts": [observation(["master", "node", "vxlan_filter", "containerd"])] for name in MASTERS
+        f"{name} host_facts": [observation(["master", "node", "vxlan_filter", "source_check", "containerd"])]
+        for name in MASTERS
     }
     code, output = status.run(
         {**masters, "e1 host_facts": [observation(["etcd"])], "m1 cluster_info": [api], "e1 etcd_info": [etcd]}
@@ -265,7 +270,9 @@ def test_hardening_that_is_off_is_only_noted(tmp_path: Path) -> None:
     (status.inventory / "group_vars").mkdir()
     for group, values in variables.items():
         (status.inventory / f"group_vars/{group}.yml").write_text(yaml.safe_dump(values), encoding="utf-8")
-    master = observation(["etcd", "etcd_balancer", "master", "node", "vxlan_filter", "containerd", "pool_approver"])
+    master = observation(
+        ["etcd", "etcd_balancer", "master", "node", "vxlan_filter", "source_check", "containerd", "pool_approver"]
+    )
     code, output = status.run({f"{name} host_facts": [master] for name in MASTERS})
     assert code == 0, output
     assert [line.partition("Note: hardening is ")[2] for line in output.splitlines() if "Note: hardening" in line] == [

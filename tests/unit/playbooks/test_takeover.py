@@ -211,7 +211,9 @@ def test_run_restarts_only_changed_scripts_and_adds_the_pod_firewall_in_a_cluste
     after = read_components(cluster)
     assert {component for (name, component), unit in components.items() if after[name, component] != unit} == restarted
     nodes = {**cluster.groups["masters"], **cluster.groups["workers"]}
-    assert after.keys() - components.keys() == {(name, "pod-firewall") for name in nodes}
+    assert after.keys() - components.keys() == {
+        (name, unit) for name in nodes for unit in ("pod-firewall", "pod-source-check")
+    }
     for name in cluster.groups["workers"]:
         pems = [entry["pem"].encode() for entry in cluster.host(name).state["certificates"].values()]
         lifetimes = [

@@ -201,6 +201,7 @@ RULES = (
     ),
     HardeningRule("node", "NetworkPolicies fail open", {"cluster_network_policy_failure": _is("open")}),
     HardeningRule("node", "any machine can send VXLAN to pods", {"flannel_peer_networks": _lists("0.0.0.0/0")}),
+    HardeningRule("node", "any pod can send in the name of another", {"flannel_exempt_namespaces": _lists("*")}),
 )
 
 

@@ -41,6 +41,7 @@ COMPONENT_CATEGORIES = {
     "etcd-events": ETCD,
     **dict.fromkeys((*_component_table.list_pod_network_components(), _component_table.POLICY_ENGINE), NETWORK),
     _component_table.POD_FIREWALL: NETWORK,
+    _component_table.POD_SOURCE_CHECK: NETWORK,
     "api-virtual-address": API,
     "etcd-load-balancer": API,
     "kube-apiserver": API,
@@ -196,7 +197,7 @@ def check_drift(facts: ClusterFacts) -> Iterator[Finding]:
         if component == _component_table.POLICY_ENGINE:
             what = f"no NetworkPolicy is enforced on {show_hosts(names)}: {drift.text}"
             yield Finding(ERROR, what, site, names, category=NETWORK)
-        elif component == _component_table.POD_FIREWALL:
+        elif component in (_component_table.POD_FIREWALL, _component_table.POD_SOURCE_CHECK):
             what = f"the pod network is not protected on {show_hosts(names)}: {drift.text}"
             yield Finding(ERROR, what, site, names, category=NETWORK)
         elif drift.effect != _effects.NOT_ON_NETWORK:

@@ -32,6 +32,10 @@ PEER_NETWORKS = "flannel_peer_networks"
 EVERYBODY = "0.0.0.0/0"
 """A node with this peer network does not filter VXLAN, so its kernel needs no nftables."""
 
+EXEMPT_NAMESPACES = "flannel_exempt_namespaces"
+EVERY_NAMESPACE = "*"
+"""A node with this exempt namespace does not check the addresses of its pods."""
+
 DNS_INDEX = 10  # by convention the DNS Service has the tenth address of the service network
 
 IMPLICIT_FIXED_SETTINGS = {"cluster_network": "flannel", PODS_IPV6: "", SERVICES_IPV6: ""}
@@ -76,6 +80,8 @@ def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Netwo
         components.append(_component_table.POLICY_ENGINE)
     if plugin.has_vxlan(inventory):
         node_kinds.append(_component_table.VXLAN_FILTER)
+    if not is_own:
+        node_kinds.append(_component_table.SOURCE_CHECK)
     if _isolation.is_enforced(inventory):
         node_kinds.append(_isolation.KIND)
     if store:
@@ -138,7 +144,11 @@ def list_node_kinds(inventory: Inventory, node: str, cluster_network: Network) -
     node_kinds = [
         kind for kind in cluster_network["node_kinds"] if kind != POLICY_KIND or not _ignores_policy(inventory, node)
     ]
-    node_kinds = apply_peer_networks(node_kinds, inventory.get_variable(node, PEER_NETWORKS, []))
+    node_kinds = apply_exemptions(
+        node_kinds,
+        peer_networks=inventory.get_variable(node, PEER_NETWORKS, []),
+        namespaces=inventory.get_variable(node, EXEMPT_NAMESPACES, []),
+    )
     if node in inventory.masters:
         if _prefers_local_etcd(inventory, node):
             node_kinds.append("etcd_balancer")
@@ -147,9 +157,13 @@ def list_node_kinds(inventory: Inventory, node: str, cluster_network: Network) -
     return node_kinds
 
 
-def apply_peer_networks(kinds: Sequence[str], peer_networks: Sequence[str]) -> list[str]:
-    """Return the kinds of a node, without the filter for VXLAN if everybody is its peer."""
-    return [kind for kind in kinds if kind != _component_table.VXLAN_FILTER or EVERYBODY not in peer_networks]
+def apply_exemptions(kinds: Sequence[str], *, peer_networks: Sequence[str], namespaces: Sequence[str]) -> list[str]:
+    """Return the kinds of a node, without those of the filters from which everybody is exempt."""
+    is_off = {
+        _component_table.VXLAN_FILTER: EVERYBODY in peer_networks,
+        _component_table.SOURCE_CHECK: EVERY_NAMESPACE in namespaces,
+    }
+    return [kind for kind in kinds if not is_off.get(kind)]
 
 
 def list_kernel_requirements(inventory: Inventory, node: str, cluster_network: Network) -> dict[str, bool]:
@@ -170,8 +184,11 @@ def list_kernel_requirements(inventory: Inventory, node: str, cluster_network: N
         for proxy_mode in _abilities.PROXY_MODES:
             if proxy_mode in possible:
                 needed[proxy_mode] = proxy_mode in (mode, cluster_network["proxy_mode"])
-    if _component_table.VXLAN_FILTER in list_node_kinds(inventory, node, cluster_network):
+    node_kinds = list_node_kinds(inventory, node, cluster_network)
+    if _component_table.VXLAN_FILTER in node_kinds:
         needed[_abilities.POD_FIREWALL] = True
+    if _component_table.SOURCE_CHECK in node_kinds:
+        needed[_abilities.SOURCE_CHECK] = True
     if not _ignores_policy(inventory, node) and cluster_network["policy"] in ("auto", "enforce"):
         needed[_abilities.POLICIES] = POLICY_KIND in cluster_network["node_kinds"]
     if _isolation.is_enforced(inventory):

@@ -217,6 +217,9 @@ RULES: Mapping[str, ValueRule] = {
     ),
     "etcd_snapshot_randomized_delay": _SECONDS,
     "flannel_etcd_prefix": ValueRule("a path of plain names, such as /coreos.com/network,", is_path),
+    "flannel_exempt_namespaces": _require_pattern(
+        "a name of a namespace, or *", re.compile(rf"\*|{_NAMESPACE.pattern}")
+    ),
     "flannel_peer_networks": _NETWORK,
     "heal_after": _SECONDS,
     "heal_every": _require_range("a number of seconds", 1),

@@ -159,7 +159,8 @@ def list_machine_kinds(machine: _expressions.Evaluator, of_cluster: Sequence[str
     if _text_values.as_list(machine.evaluate_for_roles("node_metadata_addresses")):
         options.append(_component_table.METADATA_FILTER)
     peer_networks = _text_values.as_list(machine.evaluate_for_roles(_network.PEER_NETWORKS))
-    options += _network.apply_peer_networks(of_cluster, peer_networks)
+    namespaces = _text_values.as_list(machine.evaluate_for_roles(_network.EXEMPT_NAMESPACES))
+    options += _network.apply_exemptions(of_cluster, peer_networks=peer_networks, namespaces=namespaces)
     return ["node", "worker", machine.evaluate_for_roles("container_runtime_name"), *options]
 
 

@@ -54,9 +54,9 @@ def test_enabled_options_are_kinds_of_a_host() -> None:
     result = fact({"masters": ["m1"], "workers": ["w1", "w2"], "etcd": ["e1"]}, hosts={"w1": on, "e1": on})["hosts"]
     assert {name: host["kinds"] for name, host in result.items()} == {
         "e1": ["etcd", "node_metrics"],
-        "m1": ["master", "node", "vxlan_filter"],
-        "w1": ["node", "worker", "node_metrics", "vxlan_filter"],
-        "w2": ["node", "worker", "vxlan_filter"],
+        "m1": ["master", "node", "vxlan_filter", "source_check"],
+        "w1": ["node", "worker", "node_metrics", "vxlan_filter", "source_check"],
+        "w2": ["node", "worker", "vxlan_filter", "source_check"],
     }
 
 
@@ -67,8 +67,8 @@ def test_the_container_runtime_is_a_kind_of_each_node() -> None:
     )["hosts"]
     assert {name: host["kinds"] for name, host in result.items()} == {
         "e1": ["etcd"],
-        "m1": ["master", "node", "containerd", "vxlan_filter"],
-        "w1": ["node", "worker", "crio", "vxlan_filter"],
+        "m1": ["master", "node", "containerd", "vxlan_filter", "source_check"],
+        "w1": ["node", "worker", "crio", "vxlan_filter", "source_check"],
     }
 
 
@@ -151,10 +151,10 @@ def test_stacked_cluster() -> None:
             "own_resolver": False,
             "own_firewall": False,
             "own_programs": False,
-            "abilities": {"flannel_iptables": True, "iptables": True, "pod_firewall": True},
+            "abilities": {"flannel_iptables": True, "iptables": True, "pod_firewall": True, "source_check": True},
         },
         "peer_url": "https://192.0.2.11:2380",
-        "kinds": ["etcd", "master", "node", "vxlan_filter", "etcd_balancer"],
+        "kinds": ["etcd", "master", "node", "vxlan_filter", "source_check", "etcd_balancer"],
         "zone": "a",
         "region": "",
         "labels": {},
@@ -187,21 +187,24 @@ def test_order_of_groups_and_hosts_does_not_matter() -> None:
         pytest.param(
             {"masters": ["a"], "workers": ["a"]},
             "stacked",
-            {"a": ["etcd", "master", "node", "worker", "vxlan_filter"]},
+            {"a": ["etcd", "master", "node", "worker", "vxlan_filter", "source_check"]},
             id="single host",
         ),
         pytest.param(
             {"masters": ["a"], "workers": ["b"], "etcd": ["a"]},
             "stacked",
-            {"a": ["etcd", "master", "node", "vxlan_filter"], "b": ["node", "worker", "vxlan_filter"]},
+            {
+                "a": ["etcd", "master", "node", "vxlan_filter", "source_check"],
+                "b": ["node", "worker", "vxlan_filter", "source_check"],
+            },
             id="group etcd equals masters",
         ),
         pytest.param(
             {"masters": ["a"], "workers": ["b"], "etcd": ["c"], "etcd_spares": ["d"]},
             "external",
             {
-                "a": ["master", "node", "vxlan_filter"],
-                "b": ["node", "worker", "vxlan_filter"],
+                "a": ["master", "node", "vxlan_filter", "source_check"],
+                "b": ["node", "worker", "vxlan_filter", "source_check"],
                 "c": ["etcd"],
                 "d": ["etcd_spare"],
             },
@@ -211,8 +214,8 @@ def test_order_of_groups_and_hosts_does_not_matter() -> None:
             {"masters": ["a"], "workers": ["b"], "etcd": ["a", "c", "d"]},
             "external",
             {
-                "a": ["etcd", "master", "node", "vxlan_filter", "etcd_balancer"],
-                "b": ["node", "worker", "vxlan_filter"],
+                "a": ["etcd", "master", "node", "vxlan_filter", "source_check", "etcd_balancer"],
+                "b": ["node", "worker", "vxlan_filter", "source_check"],
                 "c": ["etcd"],
                 "d": ["etcd"],
             },
@@ -608,6 +611,22 @@ def test_only_nodes_that_filter_vxlan_need_nftables_for_it(settings: dict[str, A
     hosts = fact({"masters": ["m1"], "workers": ["w1"], "etcd": ["e1"]}, **settings)["hosts"]
     assert [name for name, host in hosts.items() if "vxlan_filter" in host["kinds"]] == filtering
     assert [name for name, host in hosts.items() if host["expects"]["abilities"].get("pod_firewall")] == filtering
+
+
+@pytest.mark.parametrize(
+    ("settings", "checking"),
+    [
+        ({"flannel_backend": {"Type": "wireguard"}}, ["m1", "w1"]),
+        ({"flannel_peer_networks": ["0.0.0.0/0"]}, ["m1", "w1"]),
+        ({"flannel_exempt_namespaces": ["vpn"]}, ["m1", "w1"]),
+        ({"hosts": {"w1": {"flannel_exempt_namespaces": ["*"]}}}, ["m1"]),
+        ({"cluster_network": "none"}, []),
+    ],
+)
+def test_nodes_with_flannel_check_the_sources_of_pods(settings: dict[str, Any], checking: list[str]) -> None:
+    hosts = fact({"masters": ["m1"], "workers": ["w1"], "etcd": ["e1"]}, **settings)["hosts"]
+    assert [name for name, host in hosts.items() if "source_check" in host["kinds"]] == checking
+    assert [name for name, host in hosts.items() if host["expects"]["abilities"].get("source_check")] == checking
 
 
 def test_reads_of_variables_grow_with_the_hosts_and_not_with_their_square(monkeypatch: pytest.MonkeyPatch) -> None:

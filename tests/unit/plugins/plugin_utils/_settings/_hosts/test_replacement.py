@@ -102,7 +102,7 @@ def test_master_remains_a_master_after_the_replacement_of_its_member() -> None:
     assert list(_group_checks.find_problems(known)) == []
     fact = build_topology(known)
     assert (fact["etcd"], fact["masters"]) == (["e1", "e3", "s1"], ["e1", "e2", "e3"])
-    assert fact["hosts"]["e2"]["kinds"] == ["master", "node", "vxlan_filter"]
+    assert fact["hosts"]["e2"]["kinds"] == ["master", "node", "vxlan_filter", "source_check"]
 
 
 def test_record_is_written_and_read() -> None:

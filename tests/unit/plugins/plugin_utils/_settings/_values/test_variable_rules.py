@@ -70,6 +70,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
         [None, [], ["192.0.2.0/24", "198.51.100.7/32"]],
         [["192.0.2.1/24"], ["192.0.2.1"], ["eth0"]],
     ),
+    "flannel_exempt_namespaces": ([[], ["vpn", "kube-system"], ["*"]], [["vpn-*"], ["--count"], ["a b"]]),
     "flannel_peer_networks": ([[], ["192.0.2.0/24", "2001:db8::/64"]], [["192.0.2.1/24"], ["eth0"]]),
     "node_metadata_addresses": ([[], ["192.0.2.1"]], [["192.0.2.0/24"], ["2001:db8::1"], ["metadata"]]),
     "load_balancer_check_interval": ([1, 1000, 60000], [0, -1, 60001, None]),

@@ -71,7 +71,7 @@ def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: boo
             {"node_unit_templates": {"etcd": "/srv/mine.j2"}},
             [
                 'node_unit_templates names "etcd", but has an effect on kube-network-policies, kube-network-policies.wait.sh, '
-                "pod-firewall, pod-firewall.rules.nft, "
+                "pod-firewall, pod-firewall.rules.nft, pod-source-check, pod-source-check.rules.nft, "
                 "pod-isolation, pod-isolation.rules.nft, pod-isolation.tables.sh, node-exporter only"
             ],
             id="unit that has its own template variable",
