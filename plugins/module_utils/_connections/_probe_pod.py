@@ -12,13 +12,18 @@ import contextlib
 import json
 import os
 import shutil
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
+from .._component_table import POD_SOURCE_CHECK, get_nftables_tables
 from .._host import _files, _host, _network
-from .._node_network import _model
+from .._node_network import _model, _pods
 
 SANDBOX = "quorate-network-check"
 """It is always the same, so that the next run releases the address of a killed one."""
+
+RESULT_FILE = f"{_pods.RESULT_DIRECTORIES[0]}/{SANDBOX}"
+BINDING_SECONDS = 15.0
 
 
 @contextlib.contextmanager
@@ -32,13 +37,30 @@ def create(cni_directories: Sequence[str]) -> Iterator[str]:
         namespace = f"/proc/{os.getpid()}/fd/{file.fileno()}"
         _run_plugin("DEL", namespace, cni_directories)
         try:
-            _run_plugin("ADD", namespace, cni_directories)
+            _announce(_run_plugin("ADD", namespace, cni_directories))
             yield namespace
         finally:
+            _files.remove_file(RESULT_FILE)
             _run_plugin("DEL", namespace, cni_directories)
 
 
-def _run_plugin(command: str, namespace: str, cni_directories: Sequence[str]) -> None:
+def _announce(result: Mapping[str, Any]) -> None:
+    """Store the result of the plugin, and wait until pod-source-check has read it. Until then no packet passes."""
+    _files.write_json(RESULT_FILE, {"containerId": SANDBOX, "result": result})
+    ports = [interface["name"] for interface in result.get("interfaces") or () if interface["name"].startswith("veth")]
+
+    def is_bound() -> bool:
+        try:
+            rules = _host.run(["nft", f"list table {get_nftables_tables()[POD_SOURCE_CHECK]}"]).out
+        except _host.HostError:
+            return True  # This node does not check its pods.
+        return all(port in rules for port in ports)
+
+    if not _host.wait_until(is_bound, timeout=BINDING_SECONDS, poll=0.1):
+        raise _host.HostError(f"{POD_SOURCE_CHECK} lets no new pod through. Read its journal.")
+
+
+def _run_plugin(command: str, namespace: str, cni_directories: Sequence[str]) -> dict[str, Any]:
     """Run only the plugin of flannel. Those that add-ons chain to it may look for a Pod."""
     document = _model.parse_object(_files.read_file(_model.CNI_FILE))
     plugins = [plugin for plugin in document.get("plugins") or () if plugin.get("type") == "flannel"]
@@ -57,6 +79,7 @@ def _run_plugin(command: str, namespace: str, cni_directories: Sequence[str]) ->
     result = _host.run([program], stdin=json.dumps(config).encode(), environment=variables, check=False)
     if result.code:
         raise _host.HostError(f"The CNI plugin flannel failed in {command}: {_explain_failure(result)}")
+    return _model.parse_object(result.out)
 
 
 def _explain_failure(result: _host.CommandResult) -> str:

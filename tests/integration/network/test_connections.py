@@ -15,6 +15,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._conne
 from tests.cluster.wait import wait_until
 
 from .harness import CNI, RESERVATIONS, ROOT, Node, Switch, programs
+from .pod_firewall import run_source_check
 
 KUBELET = 10250
 LISTEN = f"""
@@ -88,6 +89,12 @@ def test_check_leaves_no_pod_and_nothing_to_repair(vxlan):
     assert not any(name[0].isdigit() or ":" in name for name in vxlan.new.run(f"ls {RESERVATIONS}").split())
     assert "veth" not in vxlan.new.mtus()
     assert vxlan.new.call("repairs") + vxlan.new.call("losses") == []
+
+
+def test_check_passes_the_source_check(vxlan):
+    with run_source_check(vxlan.new), run_source_check(vxlan.old):
+        assert vxlan.try_pods(seconds=30) == []
+    assert vxlan.new.run("ls /var/lib/cni/results") == ""
 
 
 def test_bridge_without_pods_answers(vxlan):
