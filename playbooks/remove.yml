@@ -200,6 +200,19 @@
         name: quorate.kubernetes.load_balancer
         tasks_from: leave
 
+# Load balancers and API servers stop using the leaving hosts before anything is stopped there.
+- name: Plan the changes of the hosts that stay
+  import_playbook: stages/plan.yml
+
+- name: Change the control plane
+  import_playbook: stages/control_plane.yml
+
+- name: Start nodes, and make room for pods
+  import_playbook: stages/start_nodes.yml
+
+- name: Check the network of new hosts, which get the evicted pods
+  import_playbook: stages/check_network.yml
+
 - name: Drain the nodes that leave
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.masters') }}"
   strategy: ansible.builtin.linear
@@ -213,15 +226,8 @@
       # Any master can do it.
       run_once: true
 
-# Load balancers and API servers stop using the leaving hosts before anything is stopped there.
-- name: Plan the changes of the hosts that stay
-  import_playbook: stages/plan.yml
-
-- name: Change the control plane
-  import_playbook: stages/control_plane.yml
-
-- name: Change the nodes
-  import_playbook: stages/nodes.yml
+- name: Restart nodes
+  import_playbook: stages/restart_nodes.yml
 
 - name: Change the nodes of pools
   import_playbook: stages/pools.yml

@@ -28,8 +28,13 @@
   import_playbook: stages/plan.yml
 - name: Change etcd and the control plane
   import_playbook: stages/control_plane.yml
-- name: Change the nodes
-  import_playbook: stages/nodes.yml
+- name: Start nodes, and make room for pods
+  import_playbook: stages/start_nodes.yml
+- name: Check the network of new hosts, if they get evicted pods
+  import_playbook: stages/check_network.yml
+  vars: {__check_network_if: run.drains_hosts}
+- name: Restart nodes
+  import_playbook: stages/restart_nodes.yml
 - name: Check the network of new hosts
   import_playbook: stages/check_network.yml
 - name: Apply pools, labels and add-ons

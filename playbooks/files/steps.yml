@@ -164,6 +164,11 @@ start_nodes:
   # Before other nodes are drained, because the evicted pods need a node.
   - {name: Uncordon the node that an interrupted run left cordoned, run: workers/uncordon_or_record, hosts: changes.uncordon_nodes}
 
+# Before the first drain. If only pools are drained, their update takes the first step.
+make_room:
+  - {name: Make room for pods, run: addons/make_room, once: survey.nodes, needs: run.drains_hosts}
+  - {name: Make room for pods in the pools, run: pools/make_room, once: survey.pool_master, needs: run.drains_hosts}
+
 # The play has one batch of nodes at a time.
 restart_node:
   - name: Run the hook before_host

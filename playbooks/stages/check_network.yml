@@ -1,10 +1,13 @@
 ---
 # Before the add-ons, which would only time out without the pod network.
 - name: Check the network of new hosts
-  hosts: "{{ lookup('quorate.kubernetes.plan', 'connections.hosts') }}"
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'connections.hosts') if lookup('quorate.kubernetes.plan', __check_network_if) else [] }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  vars:
+    # The field of the plan that says whether it is needed.
+    __check_network_if: connections.hosts
   tasks:
     - name: Try the connections
       ansible.builtin.import_role:

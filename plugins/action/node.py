@@ -21,7 +21,7 @@ from ..plugin_utils._common._run_files import _applications, _journal
 from ..plugin_utils._operations._pools import _update_plan
 from ..plugin_utils._state._pki import _authority
 
-OBSERVABLE_STATES = ("present", "initialized")
+OBSERVABLE_STATES = ("present", "room", "initialized")
 """The states that the facts of the hosts can show."""
 
 CHANGES = {
@@ -32,6 +32,7 @@ CHANGES = {
     "drained": ("pods", "drain"),
     "initialized": ("cloud provider", "initialize"),
     "present": ("labels and taints", "set"),
+    "room": ("labels and taints", "make_room"),
     "uncordoned": ("pods", "uncordon"),
 }
 """Name and action of the change that each state makes."""
@@ -150,7 +151,7 @@ def _note_changes(
     if pool_nodes and topology.get("pools"):
         notes.add(
             kind="pools",
-            name=subject if state == "present" else "nodes",
+            name=subject if state in ("present", "room") else "nodes",
             action=action,
             details=pool_nodes,
             host=_journal.CLUSTER,

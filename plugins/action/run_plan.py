@@ -246,7 +246,11 @@ class Planner:
         """Decide the order and the batches in which running hosts are interrupted."""
         joining = [name for name, host in plan.changes.hosts.items() if host.etcd == _rollout_plan.JOIN]
         returning = [name for name in joining if self._require_result(name, _host_plans.ETCD)["also"]["returns"]]
-        steps = _host_plans.order_steps(self._topology, self._hostvars, plan.changes.hosts, returning=returning)
+        reboots = any(host.reboot for host in plan.changes.hosts.values())
+        labeled = () if reboots else plan.survey.nodes
+        steps = _host_plans.order_steps(
+            self._topology, self._hostvars, plan.changes.hosts, returning=returning, labeled=labeled
+        )
         order = _decide.plan_order(
             steps, nodes=plan.cluster.nodes, starts_masters=bool(plan.changes.start_control_plane)
         )

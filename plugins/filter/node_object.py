@@ -35,17 +35,11 @@ from collections.abc import Callable
 from typing import Any
 
 from ..plugin_utils._common._facts._cluster_topology import Host
-
-ROLE_LABELS = {"master": "node-role.kubernetes.io/control-plane", "worker": "node-role.kubernetes.io/worker"}
+from ..plugin_utils._common._facts._node_object import build_node_object
 
 
 def node_object(_input: Host) -> dict[str, Any]:
-    labels = {label: "" for kind, label in ROLE_LABELS.items() if kind in _input["kinds"]}
-    if _input["zone"]:
-        labels["topology.kubernetes.io/zone"] = _input["zone"]
-    if _input["region"]:
-        labels["topology.kubernetes.io/region"] = _input["region"]
-    return {"name": _input["name"], "labels": {**labels, **_input["labels"]}, "taints": list(_input["taints"])}
+    return build_node_object(_input)
 
 
 class FilterModule:

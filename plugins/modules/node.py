@@ -106,6 +106,7 @@ options:
         - Deletes the Node objects, and the pods that are left on them.
         - Waits up to 30 seconds for the finalizers of a node.
         - First drain the nodes and stop their kubelets, or the nodes register again.
+      room: Internal. Like V(present), but only adds labels and removes taints. It waits only for O(wait_ready).
       canary: Internal. Cordons the nodes, and notes that they have to pass the smoke test.
       canary_passed: Internal. Removes that note, and uncordons the nodes.
     default: present
@@ -339,7 +340,17 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     },
     "state": {
         "type": "str",
-        "choices": ["present", "cordoned", "uncordoned", "drained", "initialized", "absent", "canary", "canary_passed"],
+        "choices": [
+            "present",
+            "room",
+            "cordoned",
+            "uncordoned",
+            "drained",
+            "initialized",
+            "absent",
+            "canary",
+            "canary_passed",
+        ],
         "default": "present",
     },
     "wait_ready": {"type": "list", "elements": "str", "default": []},
@@ -370,7 +381,8 @@ def ensure_present(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
 
     def attempt() -> list[str]:
         live = nodes.change_registered()
-        unregistered = [wanted.name for wanted in nodes.wanted if wanted.name not in live]
+        required = nodes.wanted if nodes.options["state"] == "present" else []
+        unregistered = [wanted.name for wanted in required if wanted.name not in live]
         reasons.clear()
         for name in [*unregistered, *nodes.options["wait_ready"]]:
             for reason in _node_plan.describe_not_ready([name], live, version=nodes.options["wait_version"]):
@@ -427,6 +439,7 @@ def delete(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
 
 STATES: Mapping[str, Callable[[_node_apply.NodeEditor], dict[str, Any]]] = {
     "present": ensure_present,
+    "room": ensure_present,
     "cordoned": cordon,
     "uncordoned": uncordon,
     "drained": _node_drain.drain_nodes,

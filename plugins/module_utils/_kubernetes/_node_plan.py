@@ -144,7 +144,7 @@ def plan_changes(
     """
     desired_nodes = list(desired_nodes)
     missing = [desired.name for desired in desired_nodes if desired.name not in nodes]
-    if missing and state not in ("present", "absent", "initialized"):
+    if missing and state not in ("present", "room", "absent", "initialized"):
         raise NodeError(f"The cluster has no node {', '.join(missing)}. Its nodes are {show_hosts(nodes) or 'none'}.")
     if state == "absent":
         return [
@@ -170,6 +170,8 @@ def plan_changes(
 def _build_patch(state: str, node: Mapping[str, Any], desired: WantedNode, *, by: str, force: bool) -> dict[str, Any]:
     if state == "present":
         return build_metadata_patch(node, desired)
+    if state == "room":
+        return _build_room_patch(node, desired)
     if state == "initialized":
         return _cloud_plan.build_hand_over_patch(node)
     if state == "taken_back":
@@ -276,6 +278,41 @@ def build_metadata_patch(live: Mapping[str, Any], desired: WantedNode) -> dict[s
     if taints is not None:
         patch["spec"] = {"taints": taints or None}
     return patch
+
+
+def find_new_labels(live: Mapping[str, Any], desired: WantedNode) -> dict[str, str]:
+    """Return the wanted labels that a node lacks. Another value of a label is not new, because the old one goes."""
+    labels = live["metadata"].get("labels") or {}
+    return {key: value for key, value in (desired.labels or {}).items() if key not in labels}
+
+
+def find_going_taints(live: Mapping[str, Any], desired: WantedNode) -> list[tuple[str, str]]:
+    """Return the taints that a node loses. One that only gets another effect has to keep pods away until then."""
+    if desired.taints is None:
+        return []
+    taints = _read_managed_taints(live)
+    coming = {key for key, effect in desired.taints.keys() - taints.keys() if effect != "PreferNoSchedule"}
+    return [(key, effect) for key, effect in taints if (key, effect) not in desired.taints and key not in coming]
+
+
+def _read_managed_taints(live: Mapping[str, Any]) -> dict[tuple[str, str], str]:
+    managed = _parse_managed_keys(live["metadata"].get("annotations") or {}).get("taints", [])
+    taints = (live.get("spec") or {}).get("taints") or []
+    values = {(taint["key"], taint["effect"]): taint.get("value", "") for taint in taints}
+    return {key: value for key, value in values.items() if ":".join(key) in managed}
+
+
+def _build_room_patch(live: Mapping[str, Any], desired: WantedNode) -> dict[str, Any]:
+    """Return the part of the changes that lets more pods onto a node. The rest stays managed, for a later call."""
+    new_labels = find_new_labels(live, desired)
+    going_taints = find_going_taints(live, desired)
+    if not new_labels and not going_taints:
+        return {}
+    metadata = live["metadata"]
+    managed = _parse_managed_keys(metadata.get("annotations") or {}).get("labels", [])
+    labels = {key: value for key, value in (metadata.get("labels") or {}).items() if key in managed}
+    taints = {key: value for key, value in _read_managed_taints(live).items() if key not in going_taints}
+    return build_metadata_patch(live, WantedNode(desired.name, labels={**labels, **new_labels}, taints=taints))
 
 
 def _parse_managed_keys(annotations: Mapping[str, str]) -> dict[str, list[str]]:

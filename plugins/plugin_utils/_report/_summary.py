@@ -43,6 +43,7 @@ ACTIONS = {
     "canary": "cordon the canary for its smoke test",
     "end_pods": "end all pods",
     "etcd_quorum": "transfer the etcd leadership",
+    "make_room": "add labels and remove taints, before the first drain",
     "restored_dns": "replace the CoreDNS pods that served outdated records",
     "restored_nodes": "notify pool nodes of the restore, or delete add-on pods on NotReady nodes",
 }
@@ -183,7 +184,8 @@ def format_changes(run: Run) -> list[str]:
         names_by_line.setdefault((operation, frozenset(hosts)), []).append(name)
 
     lines = []
-    for operation, places in sorted(names_by_line, key=_rank_line):
+    drains = any(change.action == "drain" for change in run.changes)
+    for operation, places in sorted(names_by_line, key=lambda line: _rank_line(line, drains=drains)):
         suffix = " (new)" if operation.is_new else ""
         description = _describe_operation(operation, names_by_line[operation, places])
         lines.append(f"  {_format_places(places)}{suffix}: {description}")
@@ -208,10 +210,15 @@ def _truncate(lines: list[str]) -> list[str]:
     return [*lines[:SHOWN_LINES], f"  and {hidden_count} more, see the tasks above"]
 
 
-def _rank_line(line: tuple[_Operation, frozenset[str]]) -> tuple[bool, bool, bool]:
-    """Sort interruptions first, so that they are never cut off, and the cluster and the control node after hosts."""
+def _rank_line(line: tuple[_Operation, frozenset[str]], *, drains: bool) -> tuple[bool, bool, bool]:
+    """Sort interruptions first, so that they are never cut off, and the cluster and the control node after hosts.
+
+    What makes room for a drain stays among the interruptions, in the order of the run.
+    """
     operation, places = line
-    return operation.action not in INTERRUPTIONS, CONTROL_NODE in places, CLUSTER in places
+    makes_room = operation.action == "make_room" or (drains and operation.is_new)
+    is_first = makes_room or operation.action in INTERRUPTIONS
+    return not is_first, CONTROL_NODE in places, CLUSTER in places
 
 
 def _select_shown_changes(run: Run) -> Iterator[Change]:

@@ -9,6 +9,7 @@
 #   Inspect the add-ons                                                 once   inspect.yml                  addons
 #   Fetch and check the add-ons                                         once   fetch.yml                    addons
 #   Apply the access rules                                              once   access.yml                   manifests
+#   Make room for pods                                                  once   make_room.yml                node, manifests
 #   Label the nodes                                                     once   nodes.yml                    node
 #   Start the CNI of the inventory                                      once   network.yml                  manifests
 #   Start the cloud controller manager                                  once   cloud_controller.yml         manifests

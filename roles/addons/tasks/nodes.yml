@@ -7,6 +7,7 @@
         pki_directory: "{{ addons_pki_directory }}"
         pki_passphrase: "{{ addons_pki_passphrase }}"
         nodes: "{{ __addons_nodes }}"
+        state: "{{ __addons_state }}"
         # A preview leaves out no worker that is NotReady, because the run may still repair it.
         wait_ready: "{{ __addons_node_names if __addons_waits and __cluster_phase is not defined else [] }}"
         wait_timeout: "{{ addons_ready_timeout }}"

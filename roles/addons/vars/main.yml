@@ -14,8 +14,15 @@ __addons_oidc_issuers: >-
 
 # The nodes of this run, with the labels that a kubelet may not set itself, such as node-role.kubernetes.io/control-plane.
 __addons_nodes: "{{ __addons_hosts | map('extract', cluster_topology.hosts) | map('quorate.kubernetes.node_object') }}"
-__addons_node_names: "{{ __addons_hosts | map('extract', cluster_topology.hosts, 'name') }}"
+__addons_state: present
+__addons_awaited: "{{ __addons_hosts }}"
+__addons_node_names: "{{ __addons_awaited | map('extract', cluster_topology.hosts, 'name') }}"
 __addons_hosts: "{{ lookup('quorate.kubernetes.plan', 'run.nodes') if __cluster_step is defined else ansible_play_hosts }}"
+
+# The nodes that this run has started. One that had no CNI before may need a later step.
+__addons_started: >-
+  {{ lookup('quorate.kubernetes.plan', 'changes.start_kubelet') | reject('in', lookup('quorate.kubernetes.plan', 'survey.without_network')) | list
+  if lookup('quorate.kubernetes.plan', 'survey.has_network') else [] }}
 
 # With a CNI of the user, await_network.yml waits.
 __addons_waits: "{{ not cluster_topology.network.is_own }}"

@@ -8,6 +8,7 @@
 #   Read the versions in pools                         once   read_versions.yml  nodes_info
 #   Check that deleted pools have no nodes             once   check_deleted.yml  nodes_info
 #   Delete the pools that the inventory no longer has  once   delete.yml         nodes_info, pool_definitions, manifests
+#   Make room for pods in the pools                    once   make_room.yml      manifests, pool_definitions, nodes_info, node
 #   Update the pools                                   once   update.yml         manifests, pool_definitions, nodes_info, summary, node, cluster_info,
 #                                                                                applications_info, window, pool_nodes, smoke_test
 #

@@ -30,6 +30,12 @@
     - lookup('quorate.kubernetes.plan', 'survey').maybe_canaries | length > 0
     - (__pools_plan.batches + __pools_plan.not_ready) | length > 0
 
+- name: Make room for pods on the nodes of the inventory
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.addons
+    tasks_from: make_room
+  when: __pools_drains and __pools_plan.batches | length > 0 and not lookup('quorate.kubernetes.plan', 'run.drains_hosts')
+
 - name: Read which applications are ready
   quorate.kubernetes.applications_info:
     server: "{{ __pools_server }}"

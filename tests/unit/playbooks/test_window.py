@@ -202,7 +202,7 @@ def test_window_ends_between_the_batches_of_a_pool(cluster, tmp_path):
     run = run_in_window(cluster, "upgrade", ends_at="nobody")
     assert read_left(cluster, run) == ["web-2", "web-3"]
     assert [given["names"] for _host, given in list_calls(run, "pool_nodes")] == [["web-1"]]
-    assert "Label the nodes" not in run.output
+    assert "Apply the add-ons" not in run.output
 
 
 @pytest.mark.long

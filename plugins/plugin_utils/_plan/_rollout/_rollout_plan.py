@@ -25,6 +25,7 @@ RESTART_EVENTS = "restart_events"
 RESTART_API_SERVERS = "restart_api_servers"
 RESTART_CONTROLLERS = "restart_controllers"
 RESTART_LEADING_CONTROLLERS = "restart_leading_controllers"
+MAKE_ROOM = "make_room"
 RESTART_NODES = "restart_nodes"
 REBOOT_HOSTS = "reboot_hosts"
 
@@ -51,6 +52,7 @@ CONDITIONS: Mapping[str, str] = {
     RESTART_API_SERVERS: "before, all other API servers are ready; after, this one is",
     RESTART_CONTROLLERS: "after, each is healthy",
     RESTART_LEADING_CONTROLLERS: "after, each is healthy; leadership moves once, because the leaders come last",
+    MAKE_ROOM: "before the first drain",
     RESTART_NODES: "after, kubelet reports the wanted version and the node is ready",
     REBOOT_HOSTS: "etcd and the API have to work without it; after, all its components are ready",
 }
@@ -68,7 +70,7 @@ class RolloutStep:
         batch: number of the batch. Hosts of the same stage and batch are changed at the same time.
         host: name of the host.
         actions: action for each component.
-        reason: why the host reboots; empty for all other steps.
+        reason: why the host reboots, or how it makes room for pods; empty for all other steps.
         drained: whether the node is drained before.
         replaces_runtime: whether another container runtime replaces that of the node, which ends all its pods.
         renumbers: why the pods of the node need new addresses, which ends them too; empty if they do not.
@@ -96,6 +98,8 @@ def describe_step(step: RolloutStep) -> str:
     """Describe a step for the printed plan."""
     if step.canary and not step.actions:
         return f"{step.host}: {CANARY_CONDITION}"
+    if step.stage == MAKE_ROOM:
+        return f"{step.host}: {step.reason}; {CONDITIONS[MAKE_ROOM]}"
     by_action: dict[str, list[str]] = {}
     for component, action in step.actions.items():
         by_action.setdefault(action, []).append(component)
@@ -192,6 +196,11 @@ class HostPlan:
         return (self.drain or self.replaces_runtime) and not self.renumbers and not self.rebuilds_runtime
 
     @property
+    def starts_kubelet(self) -> bool:
+        """Whether the node starts together with others, and takes pods only then."""
+        return self.node.get("kubelet") == _plan.START and not self.interrupts_node
+
+    @property
     def ends_pods(self) -> bool:
         return bool(self.replaces_runtime or self.renumbers or self.outdated_pods or self.rebuilds_runtime)
 
@@ -216,6 +225,7 @@ class RolloutContext:
         leaders: for each controller, the host that holds its lease.
         down: host and name of each component that is down. These come first: no other may be stopped until they run again.
         batch: number or percentage of workers that are changed at the same time.
+        node_changes: for each host, the changes of its Node that let more pods onto it, in words.
     """
 
     masters: Sequence[str]
@@ -225,18 +235,21 @@ class RolloutContext:
     leaders: Mapping[str, str] = dataclasses.field(default_factory=dict)
     down: Collection[tuple[str, str]] = ()
     batch: str = "1"
+    node_changes: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
 
 
 def plan_steps(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
-    """Return all steps that need a fixed order, because they may interrupt the cluster."""
+    """Return all steps that need a fixed order, because they may interrupt the cluster or make room for a drain."""
     masters = {host: plans[host].control_plane for host in sorted(plans) if _has_restart(plans[host].control_plane)}
+    node_steps = [*_plan_nodes(plans, cluster), *_plan_reboots(plans, cluster)]
+    drains = any(step.drained for step in node_steps)
     return [
         *_plan_etcd(plans, cluster),
         *_plan_events_etcd(plans, cluster),
         *_plan_api_servers(masters, cluster),
         *_plan_controllers(masters, cluster),
-        *_plan_nodes(plans, cluster),
-        *_plan_reboots(plans, cluster),
+        *(_plan_room(plans, cluster) if drains else ()),
+        *node_steps,
     ]
 
 
@@ -293,41 +306,76 @@ def _plan_controllers(masters: Mapping[str, Mapping[str, str]], cluster: Rollout
     return _plan_serially(RESTART_CONTROLLERS, followers) + _plan_serially(RESTART_LEADING_CONTROLLERS, leaders)
 
 
+def _plan_room(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
+    """List what the hosts give before the first drain. They do it together."""
+    steps = []
+    for host in sorted({*plans, *cluster.node_changes}):
+        plan = plans.get(host, HostPlan())
+        changes = []
+        if plan.starts_kubelet:
+            changes.append("start the node")
+        if plan.cordoned and not plan.interrupts_node:
+            changes.append("uncordon the node")
+        changes.extend(cluster.node_changes.get(host, ()))
+        if changes:
+            steps.append(RolloutStep(MAKE_ROOM, 0, host, {}, reason=", ".join(changes)))
+    return steps
+
+
 def _plan_nodes(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
     """Restart the nodes of the masters and the canaries one at a time, and then the other workers in batches."""
     hosts = [host for host in sorted(plans) if _has_restart(plans[host].node) or plans[host].canary]
-    masters = [host for host in hosts if host in cluster.masters]
+    unused = _select_unused(plans, cluster)
+    masters = sorted((host for host in hosts if host in cluster.masters), key=lambda host: host not in unused)
     workers = [host for host in hosts if host not in cluster.masters]
     canaries = [host for host in workers if plans[host].canary]
-    batch_numbers = _assign_batches(masters, workers, size=cluster.batch, canaries=canaries)
+    batch_numbers = _assign_batches(masters, workers, size=cluster.batch, canaries=canaries, unused=unused)
     return [_build_node_step(number, host, plans[host]) for host, number in batch_numbers.items()]
 
 
 def _plan_reboots(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[RolloutStep]:
     """Reboot masters and etcd hosts one at a time, and then the workers in batches."""
+    unused = _select_unused(plans, cluster)
 
-    def rank(host: str) -> tuple[bool, bool, bool]:
+    def rank(host: str) -> tuple[bool, bool, bool, bool]:
         is_down = _is_down(cluster, host, ("etcd", EVENTS, *API_COMPONENTS))
-        return not is_down, host == cluster.leader, host in cluster.leaders.values()
+        return not is_down, host not in unused, host == cluster.leader, host in cluster.leaders.values()
 
     hosts = [host for host in sorted(plans) if plans[host].reboot]
     control_plane = [host for host in hosts if host in cluster.masters or host in cluster.members]
     workers = [host for host in hosts if host not in control_plane]
-    batch_numbers = _assign_batches(sorted(control_plane, key=rank), workers, size=cluster.batch)
+    batch_numbers = _assign_batches(sorted(control_plane, key=rank), workers, size=cluster.batch, unused=unused)
     return [
         RolloutStep(REBOOT_HOSTS, number, host, {"host": "reboot"}, plans[host].reboot, drained=plans[host].drain)
         for host, number in batch_numbers.items()
     ]
 
 
+def _select_unused(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> set[str]:
+    """Return the nodes that take no pods until their turn is over, so that it makes room for later drains."""
+    return {host for host, plan in plans.items() if plan.cordoned or _is_down(cluster, host, ["kubelet"])}
+
+
 def _assign_batches(
-    serial_hosts: Sequence[str], workers: Sequence[str], *, size: str, canaries: Sequence[str] = ()
+    serial_hosts: Sequence[str],
+    workers: Sequence[str],
+    *,
+    size: str,
+    unused: Collection[str],
+    canaries: Sequence[str] = (),
 ) -> dict[str, int]:
-    """Return the batch number of each host. The serial hosts come first, each in a batch of its own."""
-    numbers = {host: number for number, host in enumerate(serial_hosts)}
-    for number, batch in enumerate(split_into_batches(workers, size, canaries=canaries), start=len(serial_hosts)):
-        numbers.update(dict.fromkeys(batch, number))
-    return numbers
+    """Return the batch number of each host. Each serial host has a batch of its own, before the workers.
+
+    Unused workers come first of all, but not before a canary.
+    """
+    first = [] if canaries else [host for host in workers if host in unused]
+    others = sorted((host for host in workers if host not in first), key=lambda host: host not in unused)
+    batches = [
+        *split_into_batches(first, size),
+        *([host] for host in serial_hosts),
+        *split_into_batches(others, size, canaries=canaries),
+    ]
+    return {host: number for number, batch in enumerate(batches) for host in batch}
 
 
 def _is_down(cluster: RolloutContext, host: str, components: Iterable[str]) -> bool:

@@ -349,6 +349,7 @@ def plan_changes(
         start_control_plane=select(lambda plan: choose_host_action(plan.control_plane) == START),
         change_nodes=select(lambda plan: choose_host_action(plan.node) != UNCHANGED),
         start_nodes=select(lambda plan: choose_host_action(plan.node) == START),
+        start_kubelet=select(lambda plan: plan.starts_kubelet),
         uncordon_nodes=select(lambda plan: plan.cordoned and not plan.interrupts_node),
         canaries=select(lambda plan: plan.canary),
         resume_reboot=select(lambda plan: plan.rebooted and not plan.reboot),

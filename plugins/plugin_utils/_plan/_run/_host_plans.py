@@ -14,11 +14,13 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ....module_utils import _component_table
 from ....module_utils._components._plan import RESTART, START, UNCHANGED
 from ....module_utils._host_observation import Observation
+from ....module_utils._kubernetes import _node_plan
 from ....module_utils._kubernetes._node_plan import CORDONED_BY, is_canary
 from ....module_utils._problem import to_one_line
 from ..._action import _base
 from ..._common._facts import _observation
-from ..._common._facts._cluster_topology import Topology
+from ..._common._facts._cluster_topology import Host, Topology
+from ..._common._facts._node_object import build_node_object
 from ..._observe import _outdated_pods
 from .._rollout import _rollout_plan
 from .._rollout._rollout_plan import HostPlan
@@ -174,8 +176,8 @@ def add_canaries(
 
 
 def choose_canary(topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan]) -> list[str]:
-    """Return the first worker that restarts and has C(upgrade_canary), if there is one."""
-    for name in sorted(plans):
+    """Return the first worker that restarts and has C(upgrade_canary), if there is one. A cordoned one has no pods."""
+    for name in sorted(plans, key=lambda name: (not plans[name].cordoned, name)):
         is_candidate = name not in topology["masters"] and plans[name].interrupts_node
         if is_candidate and boolean(hostvars[name].get("upgrade_canary", False)):
             return [name]
@@ -195,13 +197,23 @@ def is_drained(variables: Mapping[str, Any], *, drain: bool) -> bool:
 
 
 def order_steps(
-    topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, returning: Collection[str]
+    topology: Topology,
+    hostvars: Mapping[str, Any],
+    plans: Mapping[str, HostPlan],
+    *,
+    returning: Collection[str],
+    labeled: Sequence[str] = (),
 ) -> list[_rollout_plan.RolloutStep]:
-    """Put the plans into the order of a rollout. It depends on the leaders, if etcd and the API have named them."""
+    """Put the plans into the order of a rollout. It depends on the leaders, if etcd and the API have named them.
+
+    C(labeled) are the hosts that get the labels and taints of the inventory.
+    """
     masters = topology["masters"]
     observations = collect_observations([*plans, *masters, *topology["etcd"]], hostvars, run=topology["run"])
     workers = [name for name in sorted(plans) if name not in masters and plans[name].interrupts_node]
     etcd_info = _observation.find_registered(hostvars, observations, "etcd_cluster", key="leader")
+    drains = any(plan.drained_for_restart for plan in plans.values())
+    nodes = collect_observations(labeled if drains else (), hostvars, run=topology["run"])
     cluster = _rollout_plan.RolloutContext(
         masters=masters,
         members=topology["etcd"],
@@ -210,8 +222,20 @@ def order_steps(
         leaders=_find_controller_leaders(masters, hostvars, observations),
         down={*_find_inactive_components(observations), *_find_unready_api_servers(hostvars, observations)},
         batch=_rollout_plan.read_batch_size([hostvars[name] for name in workers]),
+        node_changes={name: _describe_room(topology["hosts"][name], nodes[name]) for name in nodes},
     )
     return _rollout_plan.plan_steps(plans, cluster)
+
+
+def _describe_room(host: Host, observation: Observation) -> list[str]:
+    """Describe the changes of a Node that let more pods onto it."""
+    node = observation.get("node")
+    if not node:
+        return []
+    wanted = _node_plan.parse_node(build_node_object(host))
+    labels = [f"add the label {key}" for key in _node_plan.find_new_labels(node, wanted)]
+    taints = [f"remove the taint {key}:{effect}" for key, effect in _node_plan.find_going_taints(node, wanted)]
+    return [to_one_line(change) for change in (*labels, *taints)]
 
 
 def collect_observations(hosts: Sequence[str], hostvars: Mapping[str, Any], *, run: str) -> dict[str, Observation]:

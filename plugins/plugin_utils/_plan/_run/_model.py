@@ -136,6 +136,7 @@ class Changes:
     start_control_plane: Hosts = ()
     change_nodes: Hosts = ()  # start or restart
     start_nodes: Hosts = ()
+    start_kubelet: Hosts = ()  # those of them that take pods only afterwards
     uncordon_nodes: Hosts = ()
     canaries: Hosts = ()
     resume_reboot: Hosts = ()

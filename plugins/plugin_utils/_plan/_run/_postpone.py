@@ -17,7 +17,7 @@ from ..._observe._preflight import _version_changes
 from .._rollout import _rollout_plan
 from . import _decide, _model
 
-NODE_STAGES = (_rollout_plan.RESTART_NODES, _rollout_plan.REBOOT_HOSTS)
+NODE_STAGES = (_rollout_plan.MAKE_ROOM, _rollout_plan.RESTART_NODES, _rollout_plan.REBOOT_HOSTS)
 MASTER_LABEL = "node-role.kubernetes.io/control-plane"
 
 

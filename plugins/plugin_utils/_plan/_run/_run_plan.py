@@ -61,6 +61,7 @@ def build_view(variables: Mapping[str, Any]) -> dict[str, Any]:
     has_window_ended = plan["cluster"]["has_window"] and bool(plan["postponed"]["hosts"])
     run = {
         "absent": [*survey["absent"], *failed],
+        "drains_hosts": bool(plan["order"]["drain_nodes"]) or "removal" in plan["decided"],
         "ends_window": _choose_host_to_end_window(plan) if has_window_ended else [],
         "failed": failed,
         "failed_nodes": failed_nodes,

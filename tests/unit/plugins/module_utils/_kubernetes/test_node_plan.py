@@ -346,3 +346,31 @@ def test_canary_stays_cordoned_until_it_has_passed(cordoned_by_user: bool) -> No
             live = change.after
         seen.append((_node_plan.is_canary(live), bool(live["spec"].get("unschedulable"))))
     assert seen == [(True, True), (True, True), (False, cordoned_by_user)]
+
+
+def apply_state(state, live, **wanted):
+    changes = _node_plan.plan_changes(
+        state, [_node_plan.parse_node({"name": "m1", **wanted})], {"m1": live}, by="", force=False
+    )
+    return changes[0].after if changes else live
+
+
+@pytest.mark.parametrize(
+    ("wanted", "labels", "taints"),
+    [
+        pytest.param({"labels": {"new": "1"}}, {"new": "1"}, ["a"], id="one label comes, and one goes"),
+        pytest.param({"labels": {"old": "2", "new": "1"}}, {"new": "1"}, ["a"], id="another value of a label"),
+        pytest.param({"taints": ["b:NoSchedule"]}, {}, [], id="one taint goes, and one comes"),
+        pytest.param({"taints": ["a=2:NoSchedule"]}, {}, ["a"], id="another value of a taint"),
+        pytest.param({"taints": ["a:NoExecute"]}, {}, ["a"], id="stricter effect"),
+        pytest.param({"taints": ["a:PreferNoSchedule"]}, {}, [], id="milder effect"),
+    ],
+)
+def test_room_is_made_first_and_the_rest_follows_as_without_it(wanted, labels, taints):
+    applied = {"labels": ["old"], "taints": ["a:NoSchedule"]}
+    live = node(applied=applied, labels={"old": "1", "foreign": "1"}, taints=[taint("foreign"), taint("a")])
+    with_room = apply_state("room", live, **wanted)
+    assert with_room["metadata"]["labels"] == {"old": "1", "foreign": "1", **labels}
+    assert with_room["spec"]["taints"] == [taint(key) for key in ("foreign", *taints)]
+    assert apply_state("room", with_room, **wanted) == with_room
+    assert apply_state("present", with_room, **wanted) == apply_state("present", live, **wanted)

@@ -206,3 +206,28 @@ def test_text_of_a_reboot() -> None:
     [step] = _rollout_plan.plan_steps({"w1": REBOOT}, RolloutContext(masters=["m1"]))
     conditions = "etcd and the API have to work without it; after, all its components are ready"
     assert _rollout_plan.describe_step(step) == f"w1: reboot host (a new kernel); {conditions}"
+
+
+@pytest.mark.parametrize(
+    ("changed", "down", "hosts"),
+    [
+        pytest.param({"w3": {"cordoned": True}}, [], "w3 m1 m2 m3 w1 w2 w4", id="cordoned worker"),
+        pytest.param({"m3": {"cordoned": True}}, [], "m3 m1 m2 w1 w2 w3 w4", id="cordoned master"),
+        pytest.param({}, [("w4", "kubelet")], "w4 m1 m2 m3 w1 w2 w3", id="stopped kubelet"),
+        pytest.param({"w2": {"canary": True}, "w4": {"cordoned": True}}, [], "m1 m2 m3 w2 w4 w1 w3", id="canary"),
+    ],
+)
+def test_nodes_that_take_no_pods_have_their_turn_first(changed, down, hosts):
+    plans = {host: dataclasses.replace(plan, **changed.get(host, {})) for host, plan in HOSTS.items()}
+    assert order(plans, RolloutContext(masters=MASTERS, down=down), _rollout_plan.RESTART_NODES) == hosts.split()
+
+
+@pytest.mark.parametrize(("drain", "hosts"), [(True, ["w2", "w3", "w4", "w1"]), (False, ["w1"])])
+def test_order_shows_what_makes_room_before_a_drain(drain, hosts):
+    plans = {
+        "w1": HostPlan(node=NODE, drain=drain),
+        "w2": HostPlan(node={"kubelet": "start"}),
+        "w3": HostPlan(cordoned=True),
+    }
+    cluster = RolloutContext(masters=MASTERS, node_changes={"w4": ["add the label a"], "w5": []})
+    assert [step.host for step in _rollout_plan.plan_steps(plans, cluster)] == hosts

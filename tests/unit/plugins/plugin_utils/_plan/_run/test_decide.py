@@ -109,7 +109,7 @@ def test_survey():
         pytest.param(
             "w1",
             HostPlan(node=START, cordoned=True),
-            ["change_nodes", "start_nodes", "uncordon_nodes"],
+            ["change_nodes", "start_nodes", "start_kubelet", "uncordon_nodes"],
             id="stopped node",
         ),
         pytest.param(
