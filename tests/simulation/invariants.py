@@ -155,6 +155,8 @@ class Oracle:
             self._trial,
             self._window,
             self._maintenance,
+            self._running_versions,
+            self._room,
         )
         found = [Violation(number, text) for number, check in enumerate(checks, start=1) for text in check(run)]
         self._remember(run)
@@ -464,6 +466,24 @@ class Oracle:
             yield f"{min(second)} may be shut down, although {masters_out} is out"
         if run.step.verb == "heal" and any(name.startswith("s") for name in run.changed_hosts):
             yield f"a spare has become a member while {masters_out} was out"
+
+    def _running_versions(self, run: Run) -> Iterator[str]:
+        """13. Only upgrade and restore change a version on a running node, unless the run drains or rebuilds it."""
+        if run.step.verb in ("upgrade", "restore"):
+            return
+        emptied = run.step.names("container_runtime_rebuild", "maintenance_bring_back")
+        if run.step.verb == "remove":
+            emptied.update(run.outcome.drained)
+        for name in sorted((run.before.up.keys() & run.after.up.keys()) - emptied):
+            before, after = run.before.up[name].versions, run.after.up[name].versions
+            if changed := sorted(
+                package for package in before.keys() & after.keys() if before[package] != after[package]
+            ):
+                yield f"{run.step.verb} has changed the version of {', '.join(changed)} on {name}"
+
+    def _room(self, run: Run) -> Iterator[str]:
+        """14. Whatever makes room for pods comes before the first drain."""
+        yield from (f"{gain} only after the first drain" for gain in run.outcome.late_room)
 
 
 def _differs_beyond_records(run: Run, name: str) -> bool:

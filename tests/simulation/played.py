@@ -106,9 +106,12 @@ class PlayedWorld(World):
     def _run(self, step: Step, arguments: list[str]) -> Outcome:
         outages = _Outages(self)
         interim_hosts = []
+        room_at_drains = []
 
         def watch(name: str, module: str, module_arguments: dict, answer: dict) -> None:
             outages.watch(name, module, module_arguments, answer)
+            if module_arguments.get("state") == "drained":
+                room_at_drains.append(_read_room(self._all()))
             if answer.get("changed") and not module_arguments.get(CHECK):
                 interim_hosts.extend((name, state) for state in _collect_states(self._host(name)))
 
@@ -133,7 +136,26 @@ class PlayedWorld(World):
             interim_hosts=tuple(interim_hosts),
             drained=tuple(given.get("name") for _name, _module, given in calls if given.get("state") == "drained"),
             rebooted=tuple(name for name, module, _given in calls if module == "shutdown"),
+            late_room=_describe_gains(room_at_drains[0], _read_room(self._all())) if room_at_drains else (),
         )
+
+
+def _read_room(hosts: list[Host]) -> dict[str, tuple[set[str], set[str]]]:
+    """Return the keys of the labels and of the taints of each Node that has a running kubelet."""
+    nodes = {host.name: host.state["node"] for host in hosts if host.state["node"] and host.runs("kubelet")}
+    return {
+        name: (set(node["metadata"]["labels"]), {taint["key"] for taint in node["spec"]["taints"] or ()})
+        for name, node in nodes.items()
+    }
+
+
+def _describe_gains(before: dict, after: dict) -> tuple[str, ...]:
+    gains = [f"{name} has started" for name in after.keys() - before.keys()]
+    for name in after.keys() & before.keys():
+        (old_labels, old_taints), (labels, taints) = before[name], after[name]
+        gains += [f"{name} has got the label {key}" for key in labels - old_labels]
+        gains += [f"{name} has lost the taint {key}" for key in old_taints - taints]
+    return tuple(sorted(gains))
 
 
 def _collect_states(host: Host) -> list[view.Host]:
@@ -163,6 +185,7 @@ def _seen(host: Host) -> view.Host:
         tuple(host.config_maps(view.ADDON)),
         _read_api_server(host),
         hashlib.sha256(json.dumps(parts, sort_keys=True).encode()).hexdigest(),
+        versions=host.versions() if "kubelet" in host.state["components"] else {},
     )
 
 

@@ -149,6 +149,7 @@ class _Writer:
 
     def upgrade(self) -> None:
         self._say("anna: set minor=1.37")
+        self._say(self._one("", "anna: add w5", f"anna: set marks={self._one('a', 'b')}"))
         self._maybe_killed("anna", f"upgrade{self._one('', '', ' --limit=masters')}", self._one(*self._masters))
         self.run()
 

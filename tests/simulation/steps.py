@@ -12,7 +12,7 @@ The cluster has the worker w1, and anna has built it. With events it has an etcd
     NAME: add_member HOST,HOST       make masters members of etcd in the inventory
     NAME: set SETTING=VALUE          api_flag, etcd_flag, kubelet_flag or token_version to a number, minor to a minor version,
                                      reserve or drain to yes or no, isolation to its mode, trusted_cas to their number,
-                                     uploads to the key of the members or to none,
+                                     uploads to the key of the members or to none, marks to the key of a label and a taint of all nodes,
                                      events to separate or shared, or addon to the names of the ConfigMaps of the add-on shop, or to none
     NAME: update                     install a collection with newer default versions, only with played hosts
     NAME: delete PATH                a file of pki

@@ -41,6 +41,7 @@ class Host:
         objects: the ConfigMaps of ADDON that its API server has. Only played hosts show them.
         api_server: the minor version of its binary, and the one that it behaves as. Only played hosts show them.
         setup: like state, but without the records. Only played hosts show it.
+        versions: of each package, if it has kubelet. Likewise.
     """
 
     files: Mapping[str, str]
@@ -51,6 +52,7 @@ class Host:
     objects: tuple[str, ...] = ()
     api_server: tuple[str, str] | None = None
     setup: str = ""
+    versions: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -115,6 +117,7 @@ class Outcome:
             Only simulated hosts show them.
         drained: the nodes that it has drained, in this order. Likewise.
         rebooted: the hosts that it has rebooted. Likewise.
+        late_room: what has made room for pods after its first drain. Likewise.
     """
 
     code: int = 0
@@ -124,6 +127,7 @@ class Outcome:
     interim_hosts: tuple[tuple[str, Host], ...] = ()
     drained: tuple[str, ...] = ()
     rebooted: tuple[str, ...] = ()
+    late_room: tuple[str, ...] = ()
 
     @property
     def was_killed(self) -> bool:

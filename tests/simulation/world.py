@@ -31,6 +31,7 @@ SETTINGS: dict[str, Callable[[str], dict]] = {
     "kubelet_flag": lambda number: {"workers_kubelet_flags": {"v": int(number)}},
     "minor": lambda minor: {"cluster_version": _component_table.versions(minor)["kubernetes"]},
     "drain": lambda word: {"workers_drain": word, "workers_drain_surge": word},
+    "marks": lambda key: {"node_labels": {key: "yes"}, "node_taints": [f"{key}:PreferNoSchedule"]},
     "reserve": lambda word: {"workers_reserve_resources": word},
     "trusted_cas": lambda number: {"node_trusted_cas": [make_ca(f"proxy-{index}") for index in range(int(number))]},
     "uploads": lambda key: {

@@ -167,7 +167,7 @@ def test_pods_with_a_former_runc_are_named_until_a_drain_has_replaced_them(
         [finding] = [one for one in findings(inventory, tmp_path / "status", *options) if named in one["what"]]
         assert "w2" in finding["hosts"]
         run = assert_ok(
-            run_playbook("site", "--limit=w2", *options, *finding["command"].split()[-2:], inventory=inventory)
+            run_playbook("upgrade", "--limit=w2", *options, *finding["command"].split()[-2:], inventory=inventory)
         )
         assert (runc_versions(host), is_ready(), "Not in effect" in run.output) == ({new}, True, False)
     finally:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator, Mapping, Sequence
 
+from ...module_utils._components._outdated_pods import PACKAGES
 from ...module_utils._host_observation import Observation
 from ...module_utils._problem import show_hosts, to_one_line
 
@@ -43,3 +44,8 @@ def describe(hosts: Mapping[str, Mapping[str, Sequence[str]]]) -> Iterator[tuple
         if len(pods) > MAX_SHOWN_PODS:
             sentence += f" and {len(pods) - MAX_SHOWN_PODS} more"
         yield sentence, tuple(names)
+
+
+def find_package(sentence: str) -> str:
+    """Return the package whose former version the pods of a sentence use; empty if they have another reason."""
+    return next((package for package in PACKAGES if f" still use {package} " in sentence), "")

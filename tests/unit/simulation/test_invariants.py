@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 
 import pytest
@@ -38,6 +39,13 @@ def seen(*of_masters, folder="", remote=None, recorded=0):
         for name, key in zip(MASTERS, of_masters * 3)
     }
     return View(hosts, {"anna": {view.INVENTORY: INVENTORY, **pki(folder)}}, remote or {})
+
+
+def with_runc(version):
+    state = seen("old")
+    return dataclasses.replace(
+        state, hosts={**state.hosts, "m1": dataclasses.replace(state.hosts["m1"], versions={"runc": version})}
+    )
 
 
 def outage(down, taken):
@@ -77,6 +85,9 @@ HISTORIES = {
         ],
         [],
     ),
+    "site changes a version": ([("upgrade", OK, with_runc("1")), ("site", OK, with_runc("2"))], [13]),
+    "upgrade changes a version": ([("site", OK, with_runc("1")), ("upgrade", OK, with_runc("2"))], []),
+    "worker starts after a drain": ([("upgrade", Outcome(0, late_room=("w2 has started",)), seen("old"))], [14]),
     "another command is refused": ([("site killed=m1:1", KILLED, seen("old")), ("upgrade", FAILED, seen("old"))], []),
 }
 

@@ -40,7 +40,11 @@ def check_outdated_pods(facts: ClusterFacts) -> Iterator[Finding]:
     """Report pods that still use a former container runtime or former network settings."""
     host_reasons = {name: host.outdated_pods for name, host in facts.hosts.items()}
     for what, names in _outdated_pods.describe(host_reasons):
-        yield Finding(WARNING, what, format_playbook(facts, "site", _outdated_pods.DRAIN_OPTION), names, category=NODES)
+        command = format_playbook(facts, "site", _outdated_pods.DRAIN_OPTION)
+        if package := _outdated_pods.find_package(what):
+            # The host may lack the wanted version too, which site would refuse.
+            command = format_playbook(facts, "upgrade", f"-e upgrade_only={package}")
+        yield Finding(WARNING, what, command, names, category=NODES)
     pool_reasons = {
         name: {node.outdated_pods: ()} for name, node in facts.api.nodes.items() if node.pool and node.outdated_pods
     }

@@ -38,6 +38,11 @@ def parse_empty_host(**sections):
         (
             {"outdated_pods": {RUNC: ["a/b", "a/c\x1b"]}},
             f"pods on w1, w2 still {RUNC}: a/b, a/b, a/c and 1 more",
+            "upgrade -e upgrade_only=runc",
+        ),
+        (
+            {"outdated_pods": {"use a conmon that was replaced since": []}},
+            "pods on w1, w2 still use a conmon that was replaced since",
             "site -e workers_drain=true",
         ),
         (
