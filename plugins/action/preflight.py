@@ -51,6 +51,7 @@ def _collect_facts(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -
         topology,
         observations,
         flannel_network=arguments["flannel_network"],
+        trusts_network=arguments["trusts_network"],
         restores=arguments["restores"],
         applies_inventory=bool(plan["cluster"]["playbook"]["name"]),
         upgrades=playbook.upgrades,
@@ -96,6 +97,7 @@ class ActionModule(_base.LocalAction):
         "accept": {"type": "list", "elements": "str", "default": []},
         "flannel_network": {"type": "dict", "default": {}},
         "restores": {"type": "bool", "default": False},
+        "trusts_network": {"type": "bool", "default": False},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:

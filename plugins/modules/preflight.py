@@ -41,6 +41,11 @@ options:
       - It is compared with C(/etc/kubernetes/flanneld/net-conf.json), which exists if flannel gets its subnets from Kubernetes.
     type: dict
     default: {}
+  trusts_network:
+    description:
+      - Whether a new cluster may send the traffic of pods in plain text between public addresses.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""

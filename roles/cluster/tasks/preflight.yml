@@ -14,6 +14,7 @@
         # The playbook restore sets it.
         restores: "{{ __cluster_restores }}"
         flannel_network: "{{ flannel_configuration if 'node' in cluster_topology.hosts[inventory_hostname].kinds else {} }}"
+        trusts_network: "{{ flannel_trusted_network }}"
   # So that one run reports all errors. Without errors, a later task looks for missing programs and downloads them.
   rescue:
     - name: Find missing binaries

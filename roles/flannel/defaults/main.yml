@@ -7,6 +7,9 @@ flannel_etcd_prefix: /coreos.com/network
 flannel_backend:
   Type: vxlan
 
+# Whether a new cluster may have nodes with public IPv4 addresses without WireGuard.
+flannel_trusted_network: false
+
 # Networks from which a node accepts VXLAN, besides the addresses of the other nodes, such as those behind NAT. 0.0.0.0/0 turns the filter off.
 flannel_peer_networks: []
 

@@ -32,6 +32,11 @@ argument_specs:
         type: dict
         default:
           Type: vxlan
+      flannel_trusted_network:
+        description:
+          - Whether a new cluster may have nodes with public IPv4 addresses without WireGuard. The traffic of pods then crosses that network in plain text.
+        type: bool
+        default: false
       flannel_peer_networks:
         description:
           - Networks from which a node accepts VXLAN, besides the addresses of the other nodes. Set it if NAT changes the source of their packets.

@@ -60,6 +60,17 @@ def test_policies_are_enforced_or_refused(tmp_path):
 
 
 @pytest.mark.long
+def test_new_cluster_with_public_addresses_needs_a_choice_and_a_running_one_does_not(tmp_path):
+    cluster = Cluster(tmp_path, masters=1)
+    # Played hosts open no connection.
+    cluster.add("workers", "w1", "5.9.0.2")
+    refused = cluster.playbook("site")
+    assert (refused.code, refused.changed, "flannel_trusted_network" in refused.output) == (2, [], True)
+    cluster.playbook("site", "-e", "flannel_trusted_network=true").ok()
+    assert cluster.playbook("site").ok().changed == []
+
+
+@pytest.mark.long
 def test_settings_of_kubespray_and_ceph_keep_their_meaning(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
     cluster.add_workers(1)

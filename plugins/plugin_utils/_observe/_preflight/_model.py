@@ -49,6 +49,7 @@ class PreflightFacts:
         topology: the cluster that the inventory describes.
         observations: those of the hosts of the play.
         flannel_network: the wanted configuration of flannel.
+        trusts_network: whether the inventory allows plain text between public addresses.
         restores: whether the run restores a snapshot.
         applies_inventory: whether the playbook is site or upgrade, whose success says that the hosts run as the
             inventory has it.
@@ -81,6 +82,7 @@ class PreflightFacts:
     keep_versions: Sequence[str] = ()
     pool_nodes: Sequence[Mapping[str, Any]] = ()
     command_line: CommandLine = CommandLine()
+    trusts_network: bool = False
 
     def list_hosts_with(self, component: str) -> tuple[str, ...]:
         """Return the observed hosts and the witnesses that have a component."""
