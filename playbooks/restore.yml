@@ -37,6 +37,14 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    - name: Look for the snapshots of the members
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.restore
+        tasks_from: ask_members
+      when: restore_snapshot | length > 0 and not __restore_is_copy
+      # It asks all members.
+      run_once: true
+
     - name: Check before anything is changed
       ansible.builtin.import_role:
         name: quorate.kubernetes.restore

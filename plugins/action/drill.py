@@ -19,7 +19,15 @@ from ..plugin_utils._action import _arguments, _host_action
 from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._run_files import _run_folder
-from ..plugin_utils._operations._backup import _backups, _keys, _preparation, _progress, _snapshot, _snapshot_files
+from ..plugin_utils._operations._backup import (
+    _backups,
+    _keys,
+    _newer_snapshots,
+    _preparation,
+    _progress,
+    _snapshot,
+    _snapshot_files,
+)
 from ..plugin_utils._operations._drill import _proof
 from ..plugin_utils._operations._drill._proof import DrillError
 from ..plugin_utils._report._status._model import find_newest_snapshot_time
@@ -232,5 +240,5 @@ def _iter_archives(backups: _backups.BackupLocations) -> Iterator[_keys.KeySourc
 def _describe_age(path: Path, source: str) -> str:
     time_in_name = find_newest_snapshot_time([path.name])
     saved_at = time_in_name or path.stat().st_mtime
-    age = _proof.format_age(time.time() - saved_at)
+    age = _newer_snapshots.format_age(time.time() - saved_at)
     return f"The snapshot {path.name} from {source} is {age} old."

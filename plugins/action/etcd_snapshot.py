@@ -11,11 +11,15 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ..module_utils._problem import to_one_line
 from ..plugin_utils._action import _host_action
 from ..plugin_utils._common import _inventory_sources, _local
-from ..plugin_utils._common._run_files import _journal
-from ..plugin_utils._operations._backup import _snapshot_files
+from ..plugin_utils._common._run_files import _journal, _run_folder
+from ..plugin_utils._operations._backup import _newer_snapshots, _snapshot_files
 from ..plugin_utils._state._pki import _folder_owners
+from ..plugin_utils._state._remote import _uploads
+
+MODULE = "quorate.kubernetes.etcd_snapshot"
 
 
 class ActionModule(_host_action.HostAction):
@@ -26,6 +30,8 @@ class ActionModule(_host_action.HostAction):
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = dict(self._task.args)
+        if arguments.get("state") == "listed":
+            return self._ask_member(str(arguments["path"]), str(arguments.get("wanted") or ""), task_vars)
         directory = str(arguments.pop("destination", None) or "")
         keep = int(arguments.pop("destination_keep", None) or 0)
         sources = task_vars.get("ansible_inventory_sources") or []
@@ -37,7 +43,7 @@ class ActionModule(_host_action.HostAction):
         if should_fetch and self._connection.become:
             # The user that Ansible logs in as cannot read the snapshot itself.
             arguments["readable_copy"] = self.remote_path("snapshot.db")
-        result = self._execute_module("quorate.kubernetes.etcd_snapshot", module_args=arguments, task_vars=task_vars)
+        result = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
         if should_fetch and not result.get("failed"):
             result.update(self._fetch(arguments, result, task_vars, directory=directory, keep=keep))
 
@@ -45,6 +51,38 @@ class ActionModule(_host_action.HostAction):
         if is_save and result.get("changed") and not result.get("failed"):
             self._note_snapshot(str(arguments["path"]), directory=directory)
         return result
+
+    def _ask_member(self, directory: str, wanted: str, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Note the newest snapshot of a member, or fetch the wanted one. A lost member must not stop a restore."""
+        member = str(self._task.delegate_to or self.notes.task.host)
+        named = _uploads.NAME.fullmatch(wanted)
+        try:
+            if not named:
+                _newer_snapshots.remember_member_snapshot(member, self._find_newest({"path": directory}, task_vars))
+            elif named["member"] == member:
+                self._fetch_for_run(f"{directory}/{named['file']}", wanted, task_vars)
+        except (_snapshot_files.SnapshotError, _local.LocalError, AnsibleError, OSError) as error:
+            self._display.warning(f"The snapshots on {member} cannot be read: {to_one_line(str(error))}")
+        return {"changed": False}
+
+    def _find_newest(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> str:
+        result = self._execute_module(MODULE, module_args={**arguments, "state": "listed"}, task_vars=task_vars)
+        if result.get("failed") or result.get("unreachable"):
+            raise _snapshot_files.SnapshotError(str(result.get("msg")))
+        return str(result.get("newest") or "")
+
+    def _fetch_for_run(self, path: str, name: str, task_vars: dict[str, Any]) -> None:
+        """Fetch a snapshot, if the host has it. Among those of the control node, it would later pass for a backup."""
+        arguments = {"path": path}
+        if self._connection.become:
+            arguments["readable_copy"] = self.remote_path("snapshot.db")
+        if not self._find_newest(arguments, task_vars):
+            return
+        target = _run_folder.path(name)
+        partial = target.with_suffix(".part")
+        with _snapshot_files.limit_to_free_space(str(target.parent)):
+            self._connection.fetch_file(arguments.get("readable_copy", path), str(partial))
+        partial.replace(target)
 
     def _note_snapshot(self, path: str, *, directory: str) -> None:
         """Write into the journal of the run where the new snapshot is, or would be in check mode."""

@@ -16,6 +16,7 @@ from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._run_files import _run_folder
 from ..plugin_utils._operations._backup import (
     _backups,
+    _newer_snapshots,
     _preparation,
     _previewed,
     _snapshot,
@@ -72,17 +73,13 @@ class ActionModule(_base.LocalAction):
                 backups, arguments, topology, self._display, overrides, source=source
             )
         else:
+            if name == _backups.LATEST:
+                _require_newest(backups)
             preparer = _preparation.SnapshotPreparer(backups, arguments, topology, self._display, overrides)
             # A copy may get its keys only later in the run.
             will_restore = will_restore or arguments["confirmed"]
         upload = backups.find_upload(name)
         origin = _describe_upload(upload, topology["remote"]) if upload else ""
-        # A member can upload another file at any time, so a confirmation counts only for the one that it names.
-        if upload and will_restore and name == _backups.LATEST:
-            raise _base.Refused(
-                f"Nothing was changed, because the latest snapshot has to be named. {origin} "
-                f"To restore the upload, add -e restore_snapshot={upload}"
-            )
         path, facts = _find_valid_snapshot(backups, name, sha256=arguments["sha256"])
         names = {arguments["snapshot"], upload or str(path.resolve())}
         _check_content(arguments, directory=topology["directory"], names=names, sha256=facts["sha256"])
@@ -109,9 +106,6 @@ class ActionModule(_base.LocalAction):
             store = backups.open_store()
             if store and not store.generations:
                 notes.append(NO_KEYS)
-            newest = backups.find_newest_local_snapshot()
-            if newest and newest.name > path.name:
-                notes.append(f"The control node has a newer snapshot than the backup storage: {newest}")
         return {
             "size": facts["size"],
             "sha256": facts["sha256"],
@@ -122,6 +116,13 @@ class ActionModule(_base.LocalAction):
             "upload": upload,
             "minimum_revision": _snapshot_plan.compute_minimum_revision(time.time()),
         }
+
+
+def _require_newest(backups: _backups.BackupLocations) -> None:
+    try:
+        _newer_snapshots.require_newest(backups, playbook="restore", options=[], now=time.time())
+    except _snapshot.SnapshotError as error:
+        raise _base.Refused(str(error)) from None
 
 
 def _check_content(arguments: Mapping[str, Any], *, directory: str, names: set[str], sha256: str) -> None:

@@ -9,6 +9,7 @@ import base64
 import functools
 import json
 import secrets
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -22,7 +23,14 @@ from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._formats import _unit_arguments, _x509
 from ..plugin_utils._common._run_files import _run_folder
 from ..plugin_utils._define import _artifact_settings, _binaries
-from ..plugin_utils._operations._backup import _backups, _encryption, _progress, _snapshot, _snapshot_files
+from ..plugin_utils._operations._backup import (
+    _backups,
+    _encryption,
+    _newer_snapshots,
+    _progress,
+    _snapshot,
+    _snapshot_files,
+)
 from ..plugin_utils._operations._objects import _batches, _directory, _selection, _values
 from ..plugin_utils._settings._variables import _expressions, _value_checks
 from ..plugin_utils._state._remote import _client, _uploads
@@ -62,6 +70,9 @@ class ActionModule(_host_action.HostAction):
         arguments = _arguments.validate(self, ARGUMENT_SPEC)
         selection = _selection.Selection(arguments["namespace"], sorted(arguments["names"]))
         backups = _backups.BackupLocations.from_task(arguments, task_vars)
+        if arguments["snapshot"] == _backups.LATEST:
+            options = _format_selection(selection)
+            _newer_snapshots.require_newest(backups, playbook="restore_objects", options=options, now=time.time())
         snapshot = backups.find_snapshot(arguments["snapshot"], sha256=arguments["sha256"])
         upload = backups.find_upload(arguments["snapshot"])
         self._display.display(f"Reading the snapshot {upload or snapshot}")
@@ -190,6 +201,16 @@ class ActionModule(_host_action.HostAction):
         path = self.remote_path("etcd")
         self.send(binary.source, to=path)
         return path
+
+
+def _format_selection(selection: _selection.Selection) -> list[str]:
+    """Return the arguments of ansible-playbook that select the same objects."""
+    options = []
+    if selection.namespace:
+        options += ["-e", f"restore_objects_namespace={selection.namespace}"]
+    if selection.names:
+        options += ["-e", f"restore_objects_names={','.join(selection.names)}"]
+    return options
 
 
 def _format_flags(flags: Mapping[str, Any], names: Sequence[str]) -> list[str]:

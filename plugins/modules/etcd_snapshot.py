@@ -111,8 +111,9 @@ options:
       - With V(restored), the data directory contains the snapshot. etcd must be stopped. Stop all API servers first, and restore the same file on
         all members.
       - With V(set_aside), O(path) is a directory. Its snapshots move to its subdirectory C(former-TIME), where nothing deletes them.
+      - Internal. With V(listed), O(path) is a directory. The run notes its newest snapshot, and only warns if the host does not answer.
     type: str
-    choices: [present, verified, restored, set_aside]
+    choices: [present, verified, restored, set_aside, listed]
     default: present
   timeout:
     description:
@@ -128,6 +129,10 @@ options:
       - The etcd systemd unit on this host. With O(state=restored), it must be stopped. Empty if there is none.
     type: str
     default: etcd.service
+  wanted:
+    description:
+      - Internal. With O(state=listed), the value of C(restore_snapshot). If it names a snapshot of this member, the run fetches it.
+    type: str
 """
 
 EXAMPLES = r"""
@@ -156,6 +161,10 @@ snapshot:
   returned: when there is one
   type: dict
   sample: {revision: 4711, keys: 1234, size: 20971520, version: 3.7.0, hash: 3099880325, sha256: 9f86d0...}
+newest:
+  description: Internal. File name of the newest snapshot; empty if there is none.
+  returned: with O(state=listed)
+  type: str
 removed:
   description: Names of the older snapshots that were deleted.
   returned: with O(state=present)
@@ -183,7 +192,13 @@ from ..module_utils._host import _files, _host, _units
 # With this file of the former cluster, upload_snapshot.py would delete its uploads.
 FIRST_UPLOAD_FILE = ".first-upload"
 
-OUTCOMES = {"present": "saved", "verified": "verified", "restored": "restored", "set_aside": "set aside"}
+OUTCOMES = {
+    "present": "saved",
+    "verified": "verified",
+    "restored": "restored",
+    "set_aside": "set aside",
+    "listed": "read",
+}
 ARGUMENT_SPEC: dict[str, Any] = {
     **_client.ETCD_ARGUMENTS,
     "data_directory": {"type": "path"},
@@ -202,10 +217,16 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "peer_urls": {"type": "list", "elements": "str", "default": []},
     "readable_copy": {"type": "path"},
     "replaces": {"type": "dict", "default": {}},
-    "state": {"type": "str", "choices": ["present", "verified", "restored", "set_aside"], "default": "present"},
+    "state": {
+        "type": "str",
+        "choices": ["present", "verified", "restored", "set_aside", "listed"],
+        "default": "present",
+    },
     "timeout": {"type": "float", "default": 600},
     "token": {"type": "str", "no_log": False},
     "unit": {"type": "str", "default": "etcd.service"},
+    # For the action plugin.
+    "wanted": {"type": "str"},
 }
 
 
@@ -218,6 +239,7 @@ class EtcdSnapshot:
         self.data_directory: str = params["data_directory"] or _model.DATA_DIRECTORY
         self.facts: Optional[dict[str, Any]] = None
         self.moved_to: Optional[str] = None
+        self.newest = ""
         self.removed: list[str] = []
 
     # --- verified ---
@@ -471,6 +493,14 @@ def set_aside(directory: str, *, apply: bool) -> tuple[bool, str]:
     return True, f"the snapshots of a former cluster in {target}"
 
 
+def find_newest(path: str) -> str:
+    """Return the file name of the newest snapshot in a directory, or that of a single snapshot. Empty for none."""
+    if os.path.isfile(path):
+        return os.path.basename(path)
+    names = os.listdir(path) if os.path.isdir(path) else []
+    return max(filter(_snapshot_plan.SNAPSHOT_NAME.fullmatch, names), default="")
+
+
 def run(module: _module.HostModule, snapshot: EtcdSnapshot) -> tuple[bool, str]:
     """Verify, save or restore the snapshot. Return whether that is a change, and its description."""
     state = module.params["state"]
@@ -480,6 +510,10 @@ def run(module: _module.HostModule, snapshot: EtcdSnapshot) -> tuple[bool, str]:
         if module.params["data_directory"]:
             snapshot.check_data_is_movable()
             snapshot.check_restore_space()
+        return False, ""
+
+    if state == "listed":
+        snapshot.newest = find_newest(snapshot.path)
         return False, ""
 
     if state == "set_aside":
@@ -515,7 +549,7 @@ def main() -> None:
         prefix=f"The snapshot {snapshot.path} cannot be {OUTCOMES[module.params['state']]}",
     ):
         changed, description = run(module, snapshot)
-        if module.params["readable_copy"]:
+        if module.params["readable_copy"] and os.path.isfile(snapshot.path):
             snapshot.copy_for_login(module.params["readable_copy"])
     result: dict[str, Any] = {
         "changed": changed,
@@ -526,6 +560,8 @@ def main() -> None:
         result["snapshot"] = snapshot.facts
     if module.params["state"] == "present":
         result["removed"] = snapshot.removed
+    if module.params["state"] == "listed":
+        result["newest"] = snapshot.newest
     if snapshot.moved_to:
         result["data_moved_to"] = snapshot.moved_to
     module.exit_json(**result)

@@ -33,7 +33,8 @@ argument_specs:
       restore_snapshot:
         description:
           - Snapshot to restore, a file on the control node. Relative paths start at the cluster directory.
-          - V(latest) is the newest one in C(cluster_remote), or without backup storage the newest one on the control node.
+          - V(latest) is the newest one in C(cluster_remote), or without backup storage the newest one on the control node. The run stops if a newer one exists.
+          - V(members/HOST/TIME.db) is a snapshot on the disk of that member, or its upload.
           - The playbook restore_objects reads it too, and takes V(latest) if it is empty.
         type: str
         default: ''

@@ -7,7 +7,8 @@
 #   STEP                                                               HOSTS     TASK FILE               MODULES
 #   Check whether etcd has quorum                                      together  etcd_status.yml         etcd_info
 #   Read the data                                                      together  read_member.yml         etcd_data
-#   Ask for confirmation, and check that the restore is possible       once      preflight.yml           etcd_survivors, restore_source, access_record
+#   Look for the snapshots of the members                              once      ask_members.yml         etcd_snapshot
+#   Check before anything is changed                                   once      preflight.yml           etcd_survivors, restore_source, access_record
 #   Copy the snapshot to the members                                   together  copy_snapshot.yml       restore_source, file, copy, etcd_snapshot
 #   Stop the control plane                                             together  stop_control_plane.yml  components
 #   Stop the member                                                    together  stop_etcd.yml           components

@@ -82,11 +82,10 @@ __restore_own_question: |-
   All API servers ({{ cluster_topology.masters | join(', ') }}) and etcd members stop meanwhile. Pods keep running until controllers act on the old state.
   On a node whose address has changed, all pods are restarted.
   A new etcd cluster replaces the old one, on {{ cluster_topology.etcd | join(', ') }}. The former data is renamed on the hosts and kept.
-  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_upload_option }}{{ __restore_sha256_option }}{{ __restore_keep_option }}
+  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_sha256_option }}{{ __restore_keep_option }}
 
 __restore_sha256_option: "{{ '' if __restore_from_members else ' -e restore_sha256=' ~ __restore_source.sha256 }}"
 __restore_keep_option: "{{ ' -e restore_keep_kubeconfigs=true' if restore_keep_kubeconfigs | bool else '' }}"
-__restore_upload_option: "{{ ' -e restore_snapshot=' ~ __restore_source.upload if __restore_source.upload else '' }}"
 
 __restore_newline: "\n"
 __restore_state: >-

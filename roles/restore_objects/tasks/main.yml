@@ -6,7 +6,7 @@
 # A step runs only if a host needs it.
 #
 #   STEP                             HOSTS  TASK FILE  MODULES
-#   Restore objects from a snapshot  once   run.yml    snapshot_objects, restored_objects
+#   Restore objects from a snapshot  once   run.yml    etcd_snapshot, snapshot_objects, restored_objects
 #
 # `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
 

@@ -6,6 +6,11 @@
       Nothing was changed. Name a namespace with -e restore_objects_namespace=NAME. For single objects, add -e restore_objects_names=KIND/NAME.
     quiet: true
 
+- name: Look for the snapshots of the members
+  ansible.builtin.import_role:
+    name: quorate.kubernetes.restore
+    tasks_from: ask_members
+
 - name: Write the objects of the snapshot as manifests
   quorate.kubernetes.snapshot_objects:
     api_server_flags: >-

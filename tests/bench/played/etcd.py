@@ -23,6 +23,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import (
     _snapshot_plan,
 )
 from ansible_collections.quorate.kubernetes.plugins.modules import etcd_access, etcd_member, etcd_quorum, etcd_version
+from ansible_collections.quorate.kubernetes.plugins.modules.etcd_snapshot import find_newest
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption, _snapshot
 from tests import snapshots
 from tests.bench.played.machine import CHECK, Failure, Machine
@@ -267,6 +268,8 @@ class Member(Machine):
 
     def etcd_snapshot(self, given):
         path, state = self.path(given["path"]), given.get("state", "present")
+        if state == "listed":
+            return {"changed": False, "path": given["path"], "newest": find_newest(str(path))}
         if state == "set_aside":
             return {"changed": False, "path": given["path"]}
         result = {"changed": state != "verified", "path": given["path"]}

@@ -67,6 +67,7 @@ class ControlNode:
             "api": {"local": self.cluster.server},
             "binaries": {package: harness.program(package, "any").parent for package in ("etcd", "kubernetes")},
             "directory": folder,
+            "etcd": [],
             "hosts": {"localhost": {"kinds": ["master", "etcd"]}},
             "remote": {},
             **self.topology,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 from pathlib import Path
@@ -53,10 +54,28 @@ def test_upload_of_a_member_is_read_and_named(control, snapshot, tmp_path):
     (tmp_path / upload).parent.mkdir(parents=True)
     (tmp_path / upload).write_bytes(snapshot.read_bytes())
     control.topology = {"remote": {"path": tmp_path, "uploads": {"m1": Path(upload).name}}}
+    assert (
+        f"-e restore_objects_namespace=office -e restore_snapshot={upload}" in control.run(namespace="office").message
+    )
+    control.variables["restore_snapshot"] = upload
     assert f"objects in {upload} cannot be read" in control.run(namespace="office").message
     check = control.run("--check", namespace="office", skip_unreadable=True)
     assert check.result["plan"] == ["create secret/first", "create secret/second"]
-    assert check.result["notes"][0].startswith(f"{upload} is an upload of a member")
+    assert check.result["notes"][0].startswith(f"{upload} is a snapshot of a member")
+
+
+def test_newer_snapshot_on_a_member_stops_the_run_and_is_fetched_by_its_name(cluster, control, snapshot, tmp_path):
+    (tmp_path / "20260201T000000Z.db").write_bytes(snapshot.read_bytes())
+    name = "members/localhost/20260201T000000Z.db"
+    control.topology = {"etcd": ["localhost"]}
+    control.variables["etcd_snapshot_directory"] = tmp_path
+    offered = re.findall(r"restore_snapshot=(\S+)", control.run(namespace="office").message)
+    assert offered == [f"snapshots/{snapshot.name}", name]
+
+    control.variables["restore_snapshot"] = name
+    check = control.run("--check", namespace="office", skip_unreadable=True)
+    assert check.result["plan"] == ["create secret/first", "create secret/second"]
+    assert list(cluster.folder.rglob("20260201T000000Z.db")) == []
 
 
 def test_backup_storage_own_encryption_and_a_master_without_etcd(cluster, control, snapshot, tmp_path):
@@ -75,6 +94,7 @@ def test_backup_storage_own_encryption_and_a_master_without_etcd(cluster, contro
     }
     control.variables = {
         "inventory_dir": cluster.folder,
+        "etcd_snapshot_destination": tmp_path / "fetched",
         "artifacts_source": "directory",
         "artifacts_directory": paths.cache().artifacts,
         "artifacts_cache": tmp_path / "cache",

@@ -105,7 +105,8 @@ def test_latest_upload_is_drilled_and_restored_only_by_its_name(cluster):
 
     assert f"{file} from {cluster.folder}/store/members/m1" in " ".join(cluster.playbook("drill").ok().output.split())
     preview = cluster.playbook("restore", "--extra-vars=restore_snapshot=latest")
-    assert f"restore_confirmed=kubernetes -e {named}" in " ".join(preview.output.split())
+    assert f"quorate.kubernetes.restore -e {named}" in " ".join(preview.output.split())
+    assert "restore_confirmed=kubernetes" in cluster.playbook("restore", f"--extra-vars={named}").output
     refused = cluster.playbook("restore", "--extra-vars=restore_snapshot=latest", CONFIRMED)
     assert (refused.code, named in refused.output, refused.changed) == (2, True, [])
     upload(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 
@@ -42,6 +43,21 @@ def test_backup_whose_snapshot_stays_on_the_member_fails(cluster):
     cluster.variables["etcd_snapshot_destination"] = ""
     run = cluster.playbook("backup")
     assert (run.code, "Remove the empty etcd_snapshot_destination" in run.output) == (2, True), run.output
+
+
+def test_restore_stops_for_a_newer_snapshot_of_a_member_and_takes_it_by_its_name(cluster):
+    cluster.allow_backups()
+    cluster.playbook("backup").ok()
+    [backup] = (cluster.inventory / "snapshots").glob("*.db")
+    newer = "20990101T000000Z.db"
+    shutil.copyfile(backup, cluster.host("m1").path(f"/var/lib/quorate/snapshots/{newer}"))
+
+    stopped = cluster.playbook("restore", RESTORE)
+    assert (stopped.code, stopped.changed) == (2, [])
+    offered = set(re.findall(r"quorate.kubernetes.restore -e restore_snapshot=(\S+db)", stopped.output))
+    assert offered == {f"snapshots/{backup.name}", f"members/m1/{newer}"}
+    cluster.playbook("restore", RESTORE.replace("latest", f"members/m1/{newer}")).ok()
+    assert list(cluster.inventory.rglob(newer)) == []
 
 
 def test_backup_of_the_readme_restores_on_a_fresh_machine_and_empty_hosts(cluster, tmp_path):

@@ -82,10 +82,10 @@ class BackupLocations:
         return open_store(self.storage, self.pki_directory, self.pki_passphrase)
 
     def find_upload(self, name: str) -> str:
-        """Return the path in the backup storage if the name of a snapshot means the upload of a member."""
+        """Return members/HOST/TIME.db if the name of a snapshot means one of a member."""
         if name == LATEST:
             return self.newer_upload
-        is_upload = self.storage and _uploads.NAME.fullmatch(name) and not Path(self.directory, name).exists()
+        is_upload = _uploads.NAME.fullmatch(name) and not Path(self.directory, name).exists()
         return name if is_upload else ""
 
     def find_snapshot(self, name: str, *, sha256: str | None = "") -> Path:
@@ -93,7 +93,8 @@ class BackupLocations:
 
         The name is a path, which may be relative to the directory of the cluster, or LATEST. The latest snapshot is
         fetched from the backup storage. Without a backup storage, it is the newest one of the control node.
-        A missing C(snapshots/TIME.db) is fetched too, if the backup storage has it. So is the upload of a member.
+        A missing C(snapshots/TIME.db) is fetched too, if the backup storage has it. So is the upload of a member,
+        unless the run has fetched that snapshot from the member itself.
 
         A snapshot of the backup storage that is not trusted needs its C(sha256). None accepts any, for a drill.
         """
@@ -115,6 +116,8 @@ class BackupLocations:
     def _find_named_snapshot(self, name: str, sha256: str | None) -> Path:
         path = Path(self.directory, os.path.expanduser(name))
         is_upload = bool(self.find_upload(name))
+        if is_upload and _run_folder.path(name).exists():
+            return _run_folder.path(name)
         if name == f"{_snapshots.DIRECTORY}/{path.name}" and self.snapshot_directory and not path.exists():
             path = Path(self.snapshot_directory, path.name)
         elif not is_upload:

@@ -24,7 +24,6 @@ from .._backup import _encryption, _keys, _snapshot
 from . import _authorities
 
 SECRETS = "secrets"
-HOUR = 3600
 
 
 class DrillError(Exception):
@@ -179,11 +178,3 @@ def build_report(content: SnapshotSummary, keys: ArchivedKeys) -> list[str]:
     ca_names = ", ".join(keys.ca_names)
     lines.append(f"{keys.archive} has the CAs {ca_names}, the service account signing key and the encryption keys.")
     return lines
-
-
-def format_age(seconds: float) -> str:
-    if seconds < 2 * HOUR:
-        return f"{max(seconds, 0) // 60:.0f} min"
-    if seconds < 48 * HOUR:
-        return f"{seconds // HOUR:.0f} h"
-    return f"{seconds // (24 * HOUR):.0f} days"

@@ -83,7 +83,7 @@ def find_newer_upload(remote: Remote) -> str:
 
 
 def describe_origin(name: str) -> str:
-    return f"{name} is an upload of a member. Root on any member could have written it."
+    return f"{name} is a snapshot of a member. Root on any member could have written it."
 
 
 def check_settings(member_settings: Mapping[str, Any], storage: _client.BackupStorage) -> list[Problem]:

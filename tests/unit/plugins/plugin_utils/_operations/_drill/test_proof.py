@@ -119,10 +119,3 @@ def test_etcd_has_to_have_what_the_file_has(tmp_path, change):
     _proof.check_answer(content, right, host="m2")
     with pytest.raises(_proof.DrillError, match="The throwaway etcd on m2"):
         _proof.check_answer(content, {**right, **change}, host="m2")
-
-
-@pytest.mark.parametrize(
-    ("seconds", "words"), [(-30, "0 min"), (5400, "90 min"), (26 * 3600, "26 h"), (9 * 86400, "9 days")]
-)
-def test_age(seconds, words):
-    assert _proof.format_age(seconds) == words
