@@ -55,7 +55,6 @@
 - name: Check the hosts and versions
   import_playbook: stages/preflight.yml
   vars:
-    upgrade_minor: true
     __cluster_restores: true
 
 # The API comes up before all else. Check mode ends after the restore of etcd, so it shows all binaries and certificates now.

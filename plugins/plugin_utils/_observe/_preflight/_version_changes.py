@@ -64,7 +64,10 @@ def check(facts: PreflightFacts) -> Iterator[Finding]:
             hosts_by_change.setdefault(change, []).append(name)
     if not hosts_by_change:
         return
-    command = _format_upgrade_command(topology, hosts_by_change, facts.command_line, changes_pools=changes_pools)
+    line = facts.command_line
+    if changes_pools or _needs_all_masters(facts, {change.package for change in hosts_by_change}):
+        line = dataclasses.replace(line, limit="")
+    command = _format_upgrade_command(topology, hosts_by_change, line)
     lines = ["Only the playbook upgrade changes the version of a running host. It saves a snapshot, and drains nodes."]
     for change, hosts in sorted(hosts_by_change.items())[:MAX_SHOWN_CHANGES]:
         running = to_one_line(change.running)
@@ -152,9 +155,16 @@ def _parse_path(path: str) -> tuple[str, str]:
     return package, version
 
 
-def _format_upgrade_command(
-    topology: Topology, changes: Collection[PackageChange], line: CommandLine, *, changes_pools: bool
-) -> str:
+def _needs_all_masters(facts: PreflightFacts, packages: set[str]) -> bool:
+    """A run without masters records no version, and no kubelet may be newer than an API server."""
+    servers = facts.version_change.cluster.get("servers", {}) if facts.version_change else {}
+    outside = {server["version"] for name, server in servers.items() if name not in facts.observations}
+    if KUBERNETES in packages and outside - {facts.topology["versions"][KUBERNETES]}:
+        return True
+    return not packages.isdisjoint(BY_RECORD)
+
+
+def _format_upgrade_command(topology: Topology, changes: Collection[PackageChange], line: CommandLine) -> str:
     """Format the upgrade that makes these changes, and takes no further defaults."""
     versions = topology["versions"]
     packages = sorted({change.package for change in changes})
@@ -164,8 +174,7 @@ def _format_upgrade_command(
         words += ["-e", f"{_trial.VARIABLE}={request}"]
     # A new minor version begins on all masters, and brings its own defaults.
     elif parse_minor(recorded) == parse_minor(versions[KUBERNETES]):
-        # With a limit, a run updates no pools, and may not record its versions.
-        if line.limit and not changes_pools and not set(packages).intersection(BY_RECORD):
+        if line.limit:
             words += ["--limit", line.limit]
         words += ["-e", f"upgrade_only={','.join(packages)}"]
 

@@ -13,6 +13,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._prefl
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
     CommandLine,
     PreflightFacts,
+    VersionChange,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _model, _upgrade_scope
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._playbook import Playbook
@@ -128,6 +129,14 @@ def test_rebuilt_runtime_frees_the_node_but_not_its_control_plane():
 )
 def test_command_asks_for_what_the_run_was_asked_for(wanted, line, options):
     assert find_options(build_topology(wanted), line=line) == options
+
+
+@pytest.mark.parametrize(("server", "limit"), [(RUNNING["kubernetes"], []), (NEXT_MINOR, ["--limit", "m1"])])
+def test_command_keeps_its_limit_only_if_the_other_api_servers_are_upgraded(server, limit):
+    wanted = {"kubernetes": NEXT_MINOR}
+    change = VersionChange({}, {"servers": {"m2": {"version": server}}}, {}, minor=False)
+    options = find_options(build_topology(wanted, recorded=wanted), line={"limit": "m1"}, version_change=change)
+    assert options == [*limit, "upgrade_only=kubernetes"]
 
 
 @pytest.mark.parametrize(
