@@ -77,7 +77,12 @@ CASES = {
         long=True,
     ),
     "update_of_the_collection": Case(
-        "masters=1 remote pool; bert: copy anna; anna: update; anna: upgrade --limit=masters; bert: site", 0, long=True
+        "masters=1 remote pool; bert: copy anna; anna: update; anna: upgrade --limit=masters; bert: site; bert: upgrade",
+        0,
+        long=True,
+    ),
+    "room_before_the_drains": Case(
+        "masters=1; anna: set marks=a; anna: site; anna: set marks=b; anna: add w2; anna: upgrade", 0, long=True
     ),
     "disaster_in_a_trial": Case(
         f"masters=1 remote pool; anna: {BEGIN_TRIAL}; anna: backup; m1: empty; carl: clone anna; "
