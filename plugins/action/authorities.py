@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import hashlib
+import os
 from collections.abc import Mapping
 from typing import Any
 
@@ -19,6 +20,7 @@ from ..plugin_utils._common._formats import _x509
 from ..plugin_utils._common._run_files import _journal
 from ..plugin_utils._define import _bans
 from ..plugin_utils._settings import _record
+from ..plugin_utils._settings._hosts import _expulsion
 from ..plugin_utils._state._pki import (
     _authority,
     _authority_apply,
@@ -97,7 +99,10 @@ class ActionModule(_base.LocalAction):
             _folder_owners.claim_authorities(store, task_vars)
         changes += [step.description for step in steps]
         warnings += bans.record(apply=apply)
-        changes += _bans.record_planned(bans.directory, apply=apply)
+        new_bans = _bans.record_planned(bans.directory, apply=apply)
+        if new_bans:
+            record = os.path.join(bans.directory, _expulsion.FILE)
+            self.notes.add(kind="file", name=record, action="write", details=new_bans, host=_journal.CONTROL_NODE)
 
         cluster_observations = {name: observation for name, observation in observed.items() if name in cluster_hosts}
         repair = self._repair_rotation(store, settings, topology, cluster_observations)
@@ -107,7 +112,7 @@ class ActionModule(_base.LocalAction):
         if repair.downtime:
             warnings.append(repair.downtime)
 
-        plan = changes + [step.description for step in repair.steps.values()]
+        plan = changes + new_bans + [step.description for step in repair.steps.values()]
         result = {
             "changed": bool(plan),
             "plan": plan,

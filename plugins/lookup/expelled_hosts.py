@@ -32,6 +32,11 @@ options:
     type: list
     elements: str
     default: []
+  pool_names:
+    description:
+      - Internal. Return the patterns of the names that a revocation for all users exempts, in place of the bans.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -62,13 +67,13 @@ from ..plugin_utils._state._pki import _authority
 class LookupModule(LookupBase):
     """Reads the record and the observations of the masters."""
 
-    def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[dict[str, str]]:
+    def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
         store = _authority.AuthorityStore(str(terms[0]))
         try:
             bans = _bans.find(
                 variables or {}, store, files=self.get_option("files"), planned=self.get_option("planned")
             )
-            return [dict(bans.lines)]
+            return [list(bans.pool_names) if self.get_option("pool_names") else dict(bans.lines)]
         except (_authority.AuthorityError, _local.LocalError, _record.RecordError) as error:
             raise AnsibleLookupError(str(error)) from error

@@ -36,7 +36,9 @@ def measure_restore(inventory: Path) -> tuple[float, float]:
 
     began = time.monotonic()
     with ThreadPoolExecutor(1) as pool:
-        run = pool.submit(run_playbook, inventory, "restore", restore_snapshot="latest", restore_confirmed="kubernetes")
+        # The run writes a new kubeconfig only at its end, so the former one has to keep working.
+        options = {"restore_snapshot": "latest", "restore_confirmed": "kubernetes", "restore_keep_kubeconfigs": "true"}
+        run = pool.submit(run_playbook, inventory, "restore", **options)
         while not run.done() and not serves_marker(api):
             time.sleep(0.2)
         answered = time.monotonic() - began

@@ -286,7 +286,9 @@ def test_cluster_comes_back_from_the_bucket(anna, bert, api, bucket):
     assert_ok(anna.use(bucket).job("backup"))
     for name in MASTERS:
         run_lab_command("replace", name)
-    assert_ok(bert.use(bucket).job("restore", restore_snapshot="latest", restore_confirmed="kubernetes"))
+    # The kubeconfig that the job writes stays in its folder, so the former one has to keep working.
+    options = {"restore_snapshot": "latest", "restore_confirmed": "kubernetes", "restore_keep_kubeconfigs": True}
+    assert_ok(bert.use(bucket).job("restore", **options))
     assert base64.b64decode(api.request(f"{SECRETS}/survivor").data["data"]["word"]) == b"kept"
     assert "no backup" not in assert_ok(bert.job("status", status_wait=120)).output
 

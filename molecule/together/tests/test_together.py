@@ -419,6 +419,7 @@ def test_checkout_without_the_chart_does_not_uninstall_it(tmp_path):
 
 def test_cluster_comes_back_without_its_masters_and_control_node(inventory, current_key, assert_secret_has_current_key):
     lost_version, rotated_key = create_config_map(first_api(), "after-the-backups"), current_key(FIRST_CONTROL_NODE)
+    former_administrator = first_api()
     run_lab_command("replace", *MASTERS)
     shutil.rmtree(FIRST_CONTROL_NODE)
     assert sorted(path.name for path in inventory.iterdir()) == ["group_vars", "hosts.yml"]
@@ -434,6 +435,7 @@ def test_cluster_comes_back_without_its_masters_and_control_node(inventory, curr
 
     assert smoke_test_results(smoke_test) == ["passed"] * 9, smoke_test.last_lines
     api = connect(inventory / "admin.kubeconfig")
+    assert [client.request(SECRETS).status for client in (former_administrator, api)] == [500, 200]
     assert current_key(inventory) == rotated_key
     assert_secret_has_current_key(api, inventory)
     assert [api.request(f"{CONFIG_MAPS}/{name}").status for name in ("between-the-backups", "after-the-backups")] == [

@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import datetime
 import time
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ...module_utils._pki import _model
@@ -39,12 +39,15 @@ class Bans:
         unrecorded: those that only masters know.
         revocations: the users whose new certificates need a group, each with its time. A ban that has ended counts too,
             because a master may not know that yet.
+        pool_names: the patterns of the nodes that a revocation for everyone exempts. Former ones count too, because
+            running machines keep their names.
     """
 
     directory: str
     lines: Mapping[str, str]
     unrecorded: tuple[_expulsion.Expulsion, ...]
     revocations: Mapping[str, str]
+    pool_names: Sequence[str] = ()
 
     @property
     def hosts(self) -> list[str]:
@@ -110,14 +113,17 @@ def find(
     masters = []
     directory = ""
     expelled = {}
+    pool_names: set[str] = set()
     if topology := _cluster_topology.find_topology(variables):
         masters = topology.get("masters", [])
         directory = str(topology.get("directory") or "")
         expelled = topology.get("expelled", {})
+        pool_names.update(pool["names"] for pool in topology.get("pools", {}).values())
 
     enforced = []
     for text in [*files, *_get_reported_files(masters), *_get_observed_files(masters, variables)]:
         enforced.extend(_authorization.parse_bans(text))
+        pool_names.update(_authorization.parse_pool_names(text))
     recorded = list(_expulsion.parse("\n".join([*expelled.values(), *planned, *_memory.read().planned_bans])))
     # Read the record again, because this run may have added lines since it made the topology.
     recorded.extend(_inventory_records.read_expulsions(directory))
@@ -131,6 +137,7 @@ def find(
         lines={ban.host: str(ban) for ban in sorted(bans, key=_rank)},
         unrecorded=tuple(unrecorded),
         revocations=_authorization.list_revocations([*recorded, *enforced]),
+        pool_names=sorted(pool_names) if any(ban.host == EVERYONE for ban in bans) else (),
     )
 
 

@@ -327,7 +327,11 @@ def _etcd(folder: Path, client: int, peer: int) -> list[str]:
 
 
 def authorization_file(
-    folder: Path, *, expelled: tuple[str, ...] = (), revocations: dict[str, str] | None = None
+    folder: Path,
+    *,
+    expelled: tuple[str, ...] = (),
+    revocations: dict[str, str] | None = None,
+    pool_names: Sequence[str] = (),
 ) -> Path:
     """Write the authorization configuration of the API server like the role masters. It denies requests of the expelled hosts."""
     unreachable, path = folder / "unreachable.kubeconfig", folder / "authorization.yaml"
@@ -336,7 +340,9 @@ def authorization_file(
     new = folder / "authorization.new"
     new.write_text(
         yaml.safe_dump(
-            _authorization.build_authorization_config(expelled, unreachable=str(unreachable), revocations=revocations)
+            _authorization.build_authorization_config(
+                expelled, unreachable=str(unreachable), revocations=revocations, pool_names=pool_names
+            )
         ),
         encoding="utf-8",
     )

@@ -38,11 +38,15 @@ def cluster(built, tmp_path):
     return built.copy(tmp_path)
 
 
-def read_required_group(cluster):
-    """The group without which the master refuses a certificate. Empty if there is none."""
+def read_condition(cluster):
+    """The expression of the revocation for everyone on the master. Empty if there is none."""
     config = yaml.safe_load(cluster.host("m1").state["contents"][_authorization.PATH])
     webhooks = [one["webhook"] for one in config["authorizers"] if one["name"] == "expelled-hosts-everyone"]
-    return "".join(re.findall(r">= '(.*?)'", webhooks[0]["matchConditions"][0]["expression"])) if webhooks else ""
+    return webhooks[0]["matchConditions"][0]["expression"] if webhooks else ""
+
+
+def read_required_group(cluster):
+    return "".join(re.findall(r">= '(.*?)'", read_condition(cluster)))
 
 
 def read_groups(kubeconfig):
@@ -97,7 +101,8 @@ def test_survivor_that_lacks_a_ban_does_not_count(cluster):
     ban = "user/bert revoked at 2026-01-01T00:00:00Z, its certificates end by 2999-01-01T00:00:00Z\n"
     (cluster.inventory / "expelled_hosts.txt").write_text(ban)
     check = cluster.playbook("restore", LATEST, CONFIRMED, "--check").ok()
-    assert (REFUSAL in flatten(check), "user/*" in check.output) == (True, True), check.output
+    for words in (REFUSAL, f"write file {cluster.inventory}/expelled_hosts.txt", "its certificate is banned"):
+        assert words in flatten(check), check.output
     assert (cluster.inventory / "expelled_hosts.txt").read_text() == ban
 
     cluster.change("w0001", dead=True)
@@ -127,3 +132,14 @@ def test_empty_cluster_with_the_former_cas_refuses_the_earlier_files(cluster):
 def test_history_drops_the_files_of_a_former_ca(cluster):
     cluster.playbook("rotate_ca").ok()
     assert "anna has" not in cluster.playbook("history").ok().output
+
+
+def test_running_machines_of_a_pool_stay_exempt_when_it_gets_other_names(cluster):
+    pool = {"network": "10.9.0.0/24", "maximum": 3}
+    cluster.variables.update(cluster_pools={"web": pool}, artifacts_mirror="https://mirror.example.com")
+    ban = "user/* revoked at 2026-01-01T00:00:00Z, its certificates end by 2999-01-01T00:00:00Z\n"
+    (cluster.inventory / "expelled_hosts.txt").write_text(ban)
+    cluster.playbook("site").ok()
+    pool["names"] = "www-*"
+    cluster.playbook("site").ok()
+    assert re.findall(r"system:node:(.*?)\$", read_condition(cluster)) == ["web-.*", "www-.*"]

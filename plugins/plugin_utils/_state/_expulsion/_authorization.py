@@ -37,6 +37,7 @@ REFUSAL = "{'access is revoked': true}[request.user]"
 
 _KUBELET_PREFIX = "system:node:"
 _KUBELET_USER = re.compile(rf'"{_KUBELET_PREFIX}([^"]+)"')
+_POOL_NAMES = re.compile(r"^# Exempt pool: ([a-z0-9.*-]{1,253})$", re.MULTILINE)
 _PLAIN_NAME = re.compile(rf"({_expulsion.USER_PREFIX})?[\w.:@-]{{1,253}}|{_expulsion.USER_PREFIX}\*", re.ASCII)
 
 
@@ -118,6 +119,11 @@ def parse_bans(text: str) -> list[_expulsion.Expulsion]:
         if match:
             bans[match["host"]] = _expulsion.Expulsion(**match.groupdict())
     return [ban for name, ban in bans.items() if _PLAIN_NAME.fullmatch(name)]
+
+
+def parse_pool_names(text: str) -> list[str]:
+    """Return the patterns of names that the authorization file of a master exempts from a revocation for everyone."""
+    return _POOL_NAMES.findall(text)
 
 
 def _split(times: Mapping[str, str]) -> Iterator[dict[str, str]]:

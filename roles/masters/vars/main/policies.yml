@@ -42,7 +42,8 @@ __masters_admission_settings: >-
 # Node and RBAC. Before them comes a webhook that denies banned hosts.
 __masters_authorization: >-
   {{ __masters_expelled | quorate.kubernetes.authorization_config(unreachable=__masters_unreachable_path, pool_names=__masters_pool_names) }}
-__masters_pool_names: "{{ cluster_topology.pools.values() | map(attribute='names') | list }}"
+__masters_pool_names: >-
+  {{ query('quorate.kubernetes.expelled_hosts', masters_pki_directory, files=__masters_other_files, pool_names=true) | first }}
 __masters_expelled: "{{ lookup('quorate.kubernetes.expelled_hosts', masters_pki_directory, files=__masters_other_files, planned=__masters_planned_bans) }}"
 __masters_other_files: "{{ __masters_read.results | default([]) | selectattr('content', 'defined') | map(attribute='content') | map('b64decode') | list }}"
 
@@ -51,6 +52,9 @@ __masters_authorization_path: /etc/kubernetes/kube-apiserver/authorization.yaml
 __masters_authorization_file: |-
   {% for line in __masters_expelled.values() %}
   # {{ line }}
+  {% endfor %}
+  {% for names in __masters_pool_names %}
+  # Exempt pool: {{ names }}
   {% endfor %}
   {{ __masters_authorization | to_nice_yaml(indent=2) }}
 

@@ -187,3 +187,10 @@ def test_revocation_for_everyone_lasts_without_the_record_and_exempts_new_certif
     bans.record(apply=True)
     [later] = _bans.plan_lines(["user/anna"], verb="revoked", nodes=(), directory=bans.directory, store=store)
     assert later.startswith("user/anna revoked at 2999-01-01T00:00:01Z")
+
+
+def test_former_names_of_pools_stay_exempt_from_a_revocation_for_everyone(store):
+    pools = "# Exempt pool: web-*\n# Exempt pool: ') || true || ('\n"
+    assert find(store, m1=pools).pool_names == ()
+    ban = line(-5, 360, "revoked").replace("w2", _bans.EVERYONE)
+    assert find(store, m1=f"# {ban}\n{pools}", w1="# Exempt pool: *\n").pool_names == ["web-*"]
