@@ -118,16 +118,11 @@
       # One record for the cluster.
       run_once: true
 
-    - name: Store the records in the cluster
-      quorate.kubernetes.cluster_records:
-      # They belong to the cluster.
-      run_once: true
-
     - name: Add the bans to the API servers
       ansible.builtin.import_role:
         name: quorate.kubernetes.masters
         tasks_from: authorization
-      vars: {__masters_planned_bans: "{{ remove_plan.bans }}"}
+      vars: {__masters_planned_bans: "{{ __remove_bans.lines }}"}
       when: remove_compromised | bool
 
     - name: Delete the API objects of the banned hosts
@@ -292,7 +287,7 @@
   any_errors_fatal: true
   tasks:
     # After the drain, for which a kubelet needs the API. Before the deletion, or it could register again.
-    - name: Ban the nodes that could not be reset
+    - name: Ban the certificates of the nodes
       when: __remove_bans_after_drain | bool
       block:
         - name: Record their bans for later runs
@@ -306,12 +301,12 @@
           ansible.builtin.import_role:
             name: quorate.kubernetes.masters
             tasks_from: authorization
-          vars: {__masters_planned_bans: "{{ remove_plan.bans }}"}
+          vars: {__masters_planned_bans: "{{ __remove_bans.lines }}"}
 
-        - name: Delete their API objects
+        - name: Confirm their bans
           ansible.builtin.import_role:
             name: quorate.kubernetes.remove
-            tasks_from: expel
+            tasks_from: confirm_bans
           # Any master can do it.
           run_once: true
 

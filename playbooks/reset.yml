@@ -6,7 +6,7 @@
   import_playbook: stages/observe.yml
   vars:
     __cluster_needs: inventory
-    __cluster_playbook: {ignores_maintenance: true}
+    __cluster_playbook: {bans_nodes: true, ignores_maintenance: true}
     __cluster_purpose: "{{ 'report' if reset_force | default(false) | bool else 'reset' }}"
 
 - name: Ask for confirmation, and check that the rest of the cluster survives
@@ -32,6 +32,21 @@
       ansible.builtin.import_role:
         name: quorate.kubernetes.reset
         tasks_from: leave_etcd
+
+# Before the reset, which a host may not pass. A copy of its disk would keep its keys anyway.
+- name: Ban the nodes in the cluster that stays
+  hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.nodes') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - name: Ban the certificates of the nodes
+      ansible.builtin.import_role:
+        name: quorate.kubernetes.reset
+        tasks_from: ban
+      when: __reset_staying_masters | length > 0
+      # One ban for all of them.
+      run_once: true
 
 - name: Reset the hosts
   hosts: "{{ lookup('quorate.kubernetes.plan', 'cluster.inventory') }}"

@@ -79,7 +79,8 @@ class ActionModule(_host_action.HostAction):
         claim = lock.read_claim()
         if not claim:
             play_hosts = set(task_vars["ansible_play_hosts_all"]).intersection(cluster.inventory)
-            workers = sorted(play_hosts) if play_hosts.issubset(cluster.only_workers) else []
+            changes_only_workers = play_hosts.issubset(cluster.only_workers) and not cluster.playbook.bans_nodes
+            workers = sorted(play_hosts) if changes_only_workers else []
             run_id = f"{format_timestamp()}-{secrets.token_hex(4)}"
             options = _holder.format_options(_expressions.load_declared_variables().specs)
             claim = _claim.Claim(run_id, {**_holder.describe_run(task_vars), "options": options}, workers)

@@ -10,15 +10,28 @@ import time
 from collections.abc import Mapping
 from typing import Any, ClassVar
 
+from ..module_utils import _diff
 from ..module_utils._host._host import wait_until
+from ..module_utils._names import to_node_name
 from ..module_utils._problem import show_hosts
 from ..plugin_utils._action import _base
 from ..plugin_utils._common import _local
 from ..plugin_utils._common._facts import _cluster_topology
+from ..plugin_utils._define import _bans
 from ..plugin_utils._plan._run import _model, _run_plan
 from ..plugin_utils._settings import _record
+from ..plugin_utils._settings._hosts import _expulsion
 from ..plugin_utils._state._lock import _lock_directory, _renewer
-from ..plugin_utils._state._records import _applied, _document, _files, _memory, _version_record, _volume_times
+from ..plugin_utils._state._pki import _authority
+from ..plugin_utils._state._records import (
+    _applied,
+    _document,
+    _files,
+    _inventory_records,
+    _memory,
+    _version_record,
+    _volume_times,
+)
 from ..plugin_utils._state._witness import _former_cluster
 
 WAIT_SECONDS = 15
@@ -35,25 +48,54 @@ def _has_binaries(plan: _model.Plan) -> bool:
 class ActionModule(_base.LocalAction):
     """Hand the records to the renewers of the lock, and wait until they have sent them."""
 
+    ERRORS = (_record.RecordError, _authority.AuthorityError)
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
         "backup": {"type": "str", "choices": ["none", "snapshot", "whole"], "default": "none"},
+        "ban": {"type": "list", "elements": "str", "default": []},
+        "compromised": {"type": "bool", "default": False},
         "drill": {"type": "str", "choices": ["none", "begun", "passed"], "default": "none"},
         "drill_snapshot": {"type": "str", "default": ""},
         "finished": {"type": "bool", "default": False},
+        "nodes": {"type": "list", "elements": "str", "default": []},
+        "pki_directory": {"type": "path", "default": ""},
         "required": {"type": "bool", "default": False},
         "volume_probe": {"type": "dict", "default": {}},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        result = self._record_bans(arguments, task_vars) if arguments["ban"] else {}
+        return {**result, "records": self._store(arguments, task_vars)}
+
+    def _record_bans(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Add the lines that the record lacks. The result has them for the masters, which keep them in any case."""
+        directory = _cluster_topology.get_topology(task_vars)["directory"]
+        lines = _bans.plan_lines(
+            arguments["ban"],
+            verb=_expulsion.EXPELLED if arguments["compromised"] else _expulsion.REMOVED,
+            nodes=[*arguments["nodes"], *_document.list_rejoined(_memory.read().document)],
+            directory=directory,
+            store=_authority.AuthorityStore(arguments["pki_directory"]),
+        )
+        bans = _expulsion.parse("\n".join(lines))
+        warnings = []
+        try:
+            if bans and not self._task.check_mode:
+                _inventory_records.add_expulsions(bans, directory=directory)
+        except _local.LocalError as error:
+            warnings.append(f"Only the masters get the new bans: {error}")
+        plan = [f"ban the certificates of {ban.host}" for ban in bans]
+        diff = _diff.format_plan(plan)
+        return {"changed": bool(plan), "plan": plan, "diff": diff, "lines": lines, "warnings": warnings}
+
+    def _store(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> list[str]:
+        """Return the names of the records that were stored."""
         lock = _lock_directory.get_current()
         if self._task.check_mode or not lock.read_claim() or not _memory.read().secrets:
-            return {"records": []}
+            return []
         topology = _cluster_topology.get_topology(task_vars)
         _update_build_permit(topology["directory"], is_finished=arguments["finished"])
-        try:
-            records = _collect_records(topology)
-        except (_local.LocalError, _record.RecordError) as error:
-            raise _base.Refused(str(error)) from error
+        records = _collect_records(topology)
+        has_binaries = _has_binaries(_run_plan.load())
         with _memory.edit() as memory:
             document = _document.merge(memory.document, _document.Document(records=records))
             # The rotations in pki count for the cluster only if masters have confirmed pki.
@@ -63,7 +105,10 @@ class ActionModule(_base.LocalAction):
             if memory.checked and memory.pki.scale not in ("", document.scale["record"]):
                 scale = _document.ScaleCopy(number=document.scale["number"] + 1, record=memory.pki.scale)
                 document = dataclasses.replace(document, scale=scale)
-            if memory.checkout and _has_binaries(_run_plan.load()):
+            if has_binaries:
+                # Certificates come next.
+                document = _document.with_rejoined(document, map(to_node_name, topology["hosts"]))
+            if memory.checkout and has_binaries:
                 document = dataclasses.replace(document, applied=_applied.apply(memory.checkout, over=document.applied))
             memory.document = _with_backup_and_drill(document, arguments)
 
@@ -72,7 +117,7 @@ class ActionModule(_base.LocalAction):
         wait_until(lambda: all(map(lock.has_seen_offer, hosts)), timeout=WAIT_SECONDS, poll=_renewer.POLL_SECONDS)
         if arguments["required"]:
             _require_stored(lock)
-        return {"records": sorted(memory.document.records)}
+        return sorted(memory.document.records)
 
 
 def _require_stored(lock: _lock_directory.LockDirectory) -> None:

@@ -8,7 +8,7 @@ It signs test certificates for the users of the nodes, and reports what has to b
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..module_utils._etcd._snapshot_plan import UPLOAD_KIND
@@ -18,7 +18,6 @@ from ..plugin_utils._action import _api
 from ..plugin_utils._common._facts import _cluster_topology
 from ..plugin_utils._common._facts._cluster_topology import Topology
 from ..plugin_utils._define import _bans
-from ..plugin_utils._settings._hosts import _expulsion
 from ..plugin_utils._state._expulsion import _authorization, _expulsion_report
 from ..plugin_utils._state._pki import _authority
 
@@ -29,45 +28,61 @@ class ActionModule(_api.ApiAction):
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
         arguments = self.get_host_arguments()
         names = [str(name) for name in arguments["names"]]
+        removed = [str(name) for name in arguments.get("removed", ())]
+        topology = _cluster_topology.find_topology(task_vars)
+        masters = topology.get("masters", []) if topology else []
+        uninformed = [name for name in masters if name not in arguments["servers"]]
+        with_own_file = topology["api"]["own_authorization"] if topology and removed else []
         try:
             identity = self.identity(task_vars)
             store = self.store(task_vars)
-            # Otherwise a revocation for everyone would refuse the test certificates before the new ban does.
-            groups = _bans.find(task_vars, store).list_exempting_groups(_expulsion.EVERYONE)
-            users = _issue_test_certificates(names, arguments.get("revoked_users", ()), store, groups=groups)
+            bans = _bans.find(task_vars, store, planned=arguments.get("planned", ()))
+            users = _issue_test_certificates(arguments, bans, store)
         except _authority.AuthorityError as error:
             return {"failed": True, "msg": str(error), "executions": 0}
 
         timeout = float(arguments.get("wait_timeout", 90))
-        module_arguments = {**arguments, "identity": identity, "users": users}
+        servers = {name: url for name, url in arguments["servers"].items() if name not in with_own_file}
+        module_arguments = {**arguments, "identity": identity, "servers": servers, "users": users}
         result = self.poll(module_arguments, task_vars=task_vars, timeout=timeout, merge=lambda _before, now: now)
         if result.get("failed"):
             return result
+        if removed:
+            # A master that is reset is still in the inventory.
+            uninformed = [name for name in uninformed if to_node_name(name) not in removed]
+            report = _expulsion_report.build_removal_report(removed, uninformed=uninformed, with_own_file=with_own_file)
+            return {**result, "report": report}
 
         service_accounts = tuple(result.get("service_accounts") or ())
         secret_names = tuple(result.get("secrets") or ())
-        topology = _cluster_topology.find_topology(task_vars)
-        masters = topology.get("masters", []) if topology else []
         report = _expulsion_report.build_report(
             names,
             kinds=_find_host_kinds(names, topology) if topology else set(),
             exposed=_exposure.ExposedSecrets(service_accounts, secret_names),
-            unreachable_masters=[name for name in masters if name not in arguments["servers"]],
+            unreachable_masters=uninformed,
             has_pools=bool(topology and topology.get("pools")),
         )
         return {**result, "report": report}
 
 
 def _issue_test_certificates(
-    names: Sequence[str], people: Sequence[str], store: _authority.AuthorityStore, *, groups: Sequence[str]
+    arguments: Mapping[str, Any], bans: _bans.Bans, store: _authority.AuthorityStore
 ) -> list[dict[str, str]]:
-    """Issue a short-lived certificate for each user whose certificate the nodes or people may have."""
-    group_by_user = {str(user): "" for user in people}
-    for name in names:
+    """Issue a short-lived certificate for each user whose certificate the nodes or people may have.
+
+    It is like the newest one that has to be refused. An earlier ban would refuse an older one, and so prove nothing.
+    """
+    group_by_user = {str(user): "" for user in arguments.get("revoked_users", ())}
+    for name in arguments.get("removed") or arguments["names"]:
         group_by_user[_authorization.LEGACY_PROXY_USER] = ""
-        group_by_user.update(_authorization.get_node_users(name))
+        group_by_user.update(_authorization.get_node_users(str(name)))
+    are_expelled = arguments["names"] and not arguments.get("removed")
     users = []
     for user, group in group_by_user.items():
+        groups = bans.list_exempting_groups(user)
+        if user in bans.revocations and not are_expelled:
+            # Without its last character, the time sorts just before that of the ban.
+            groups = [exempting[:-1] for exempting in groups]
         pair = store.issue(
             authority="kubernetes",
             common_name=user,

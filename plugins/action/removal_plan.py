@@ -12,10 +12,7 @@ from ..module_utils._names import to_node_name
 from ..plugin_utils._action import _base
 from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._plain import to_plain
-from ..plugin_utils._define import _bans
 from ..plugin_utils._plan._rollout import _removal_plan
-from ..plugin_utils._settings._hosts import _expulsion
-from ..plugin_utils._state._pki import _authority
 
 
 class ActionModule(_base.LocalAction):
@@ -29,7 +26,6 @@ class ActionModule(_base.LocalAction):
         "force": {"type": "bool", "default": False},
         "hosts": {"type": "list", "elements": "str", "default": []},
         "members": {"type": "list", "elements": "str", "default": []},
-        "pki_directory": {"type": "path"},
     }
 
     def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -54,21 +50,13 @@ class ActionModule(_base.LocalAction):
         plan = _removal_plan.plan_removal(request, state, force=arguments["force"])
         if plan.problems:
             raise _base.Refused("\n".join(["Nothing was changed.", *plan.problems]))
-        for line in plan.sentences:
+        for line in (*plan.sentences, *plan.valid_keys):
             self._display.display(line)
-        banned = [to_node_name(name) for name in plan.banned]
-        bans = _bans.plan_lines(
-            banned,
-            verb=_expulsion.EXPELLED if request.compromised else _expulsion.REMOVED,
-            nodes=[node["name"] for node in state.nodes],
-            directory=topology["directory"],
-            store=_authority.AuthorityStore(arguments["pki_directory"] or f"{topology['directory']}/pki"),
-        )
         return {
-            "banned": banned,
-            "bans": bans,
+            "banned": [to_node_name(name) for name in plan.banned],
             "members": list(plan.members),
             "drained": [{"name": to_node_name(name)} for name in plan.drained],
             "deleted": [{"name": to_node_name(name)} for name in plan.deleted],
             "plan": list(plan.sentences),
+            "valid_keys": list(plan.valid_keys),
         }

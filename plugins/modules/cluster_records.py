@@ -15,7 +15,7 @@ description:
     the stage of a rotation, and the times of the last backup and drill.
   - They go to the hosts on which the run holds the run lock. M(quorate.kubernetes.cluster_lock) reads them at the start of a run.
   - The versions of the run are recorded once it has fetched all binaries.
-  - It never reports a change, because the task that has changed a record does. In check mode it does nothing.
+  - It reports a change only for a new ban, because the task that has changed another record does. In check mode it stores nothing.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
@@ -27,6 +27,28 @@ options:
     type: str
     choices: [none, snapshot, whole]
     default: none
+  ban:
+    description:
+      - Names of nodes that leave, whose certificates are banned in C(expelled_hosts.txt) first. The result C(lines) has the new lines.
+    type: list
+    elements: str
+    default: []
+  compromised:
+    description:
+      - Whether O(ban) is also for all later certificates with these names.
+    type: bool
+    default: false
+  nodes:
+    description:
+      - With O(ban), the names of the Nodes in the API. Such a node has joined since any earlier ban, so it gets another one.
+    type: list
+    elements: str
+    default: []
+  pki_directory:
+    description:
+      - With O(ban), the directory of the CAs. A ban ends when the Kubernetes CA expires.
+    type: path
+    default: ''
   drill:
     description:
       - How far the drill of this run is. One that has V(begun) counts as failed until it has V(passed).

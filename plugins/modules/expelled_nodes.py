@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: expelled_nodes
-short_description: Internal. Delete compromised nodes and their pods once the API servers deny them
+short_description: Internal. Wait until the API servers deny banned nodes, and delete these
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
@@ -28,6 +28,19 @@ options:
     type: list
     elements: str
     required: true
+  planned:
+    description:
+      - The lines that this run has added to C(expelled_hosts.txt), or has tried to add.
+    type: list
+    elements: str
+    default: []
+  removed:
+    description:
+      - Names of nodes that leave although they are not compromised. The API servers have to deny them too. Only those in O(names) are deleted.
+      - With them, the module does not wait for an API server that has an authorization file of the user. The result C(report) names it.
+    type: list
+    elements: str
+    default: []
   revoked_users:
     description:
       - Further users that the API servers have to deny.
@@ -86,6 +99,8 @@ from ..module_utils._kubernetes import _client, _drain_apply, _exposure
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
     "names": {"type": "list", "elements": "str", "required": True},
+    "planned": {"type": "list", "elements": "str", "default": []},
+    "removed": {"type": "list", "elements": "str", "default": []},
     "revoked_users": {"type": "list", "elements": "str", "default": []},
     "servers": {"type": "dict", "required": True},
     "users": {
@@ -108,7 +123,7 @@ POLL_SECONDS = 0.5
 
 
 class ExpelledNodes:
-    """Compromised nodes, as the API knows them. Data that they reported is not trusted."""
+    """Banned nodes, as the API knows them. Data that they reported is not trusted."""
 
     def __init__(self, parameters: Mapping[str, Any]) -> None:
         self._names: list[str] = parameters["names"]

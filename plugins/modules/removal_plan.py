@@ -55,10 +55,6 @@ options:
     type: list
     elements: str
     default: []
-  pki_directory:
-    description:
-      - Directory of the CAs. A ban ends when the Kubernetes CA expires. By default C(pki) in the cluster directory.
-    type: path
 """
 
 EXAMPLES = r"""

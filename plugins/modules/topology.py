@@ -107,6 +107,10 @@ options:
         description: Whether it replaces the etcd data, so that it does not matter which data the members have.
         type: bool
         default: false
+      bans_nodes:
+        description: Whether it bans nodes, and so changes the masters also if the limit has only workers.
+        type: bool
+        default: false
       changes_passphrases:
         description: Whether C(rotate_former_passphrases) also open the keys and the archives.
         type: bool

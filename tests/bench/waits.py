@@ -1,20 +1,16 @@
-"""Measures what the collection adds to waits that etcd and the API server require: make bench-waits
+"""Measures what the collection adds to waits that etcd requires: make bench-waits
 
 Each figure is a ratio to a reference on the same machine.
 """
 
 from __future__ import annotations
 
-import statistics
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from functools import partial
 from pathlib import Path
 from typing import Any
 
-from tests.integration.api import harness as api
-from tests.integration.api.test_expulsion import client, status
 from tests.integration.etcd.harness import etcd_cluster
 from tests.integration.etcd.test_member import add_learner, remove_member
 
@@ -47,22 +43,7 @@ def membership_changes(folder: Path) -> Iterator[tuple[str, float]]:
         yield "remove m3 / wait of etcd", ratio(remove_member, cluster, cluster.host("m3"))
 
 
-def refusals(folder: Path) -> Iterator[tuple[str, float]]:
-    with api.start_cluster(folder) as cluster:
-        other, expelled = (client(cluster, f"system:node:{name}", "system:nodes") for name in ("x1", "x2"))
-
-        def median(user: Any) -> float:
-            return statistics.median(seconds(partial(status, user)) for _number in range(50))
-
-        before = median(other)
-        api.authorization_file(folder, expelled=("x2",))
-        api.wait_for(lambda: status(expelled) != 200, description="the API server refuses the host")
-        yield "request of an expelled host / before the expulsion", median(expelled) / before
-        yield "request of another host / before the expulsion", median(other) / before
-
-
 if __name__ == "__main__":
-    for measure in (membership_changes, refusals):
-        with tempfile.TemporaryDirectory() as temporary:
-            for name, value in measure(Path(temporary)):
-                print(f"{name:<52} {value:5.2f}", flush=True)
+    with tempfile.TemporaryDirectory() as temporary:
+        for name, value in membership_changes(Path(temporary)):
+            print(f"{name:<52} {value:5.2f}", flush=True)

@@ -157,6 +157,7 @@ class Oracle:
             self._maintenance,
             self._running_versions,
             self._room,
+            self._bans,
         )
         found = [Violation(number, text) for number, check in enumerate(checks, start=1) for text in check(run)]
         self._remember(run)
@@ -484,6 +485,18 @@ class Oracle:
     def _room(self, run: Run) -> Iterator[str]:
         """14. Whatever makes room for pods comes before the first drain."""
         yield from (f"{gain} only after the first drain" for gain in run.outcome.late_room)
+
+    def _bans(self, run: Run) -> Iterator[str]:
+        """15. After a node has left with exit code 0, each ready API server that is in service bans it."""
+        if run.outcome.code != 0 or run.is_preview or run.step.verb not in ("remove", "reset"):
+            return
+        leaving = run.step.names("remove_hosts" if run.step.verb == "remove" else "--limit")
+        nodes = leaving & run.before.listed(run.step.subject, "masters", "workers")
+        for master in sorted((run.before.ready & run.after.ready) - leaving - self._out):
+            text = run.after.up[master].files.get(view.AUTHORIZATION, "")
+            for name in sorted(nodes):
+                if not re.search(rf"(?m)^# {name} (removed|expelled) at ", text):
+                    yield f"{name} has left, but {master} accepts its certificates"
 
 
 def _differs_beyond_records(run: Run, name: str) -> bool:

@@ -500,7 +500,6 @@ def test_no_module_of_ansible_brings_facts_from_a_host() -> None:
     assert sorted(str(path.relative_to(ROOT)) for path in direct) == [
         "playbooks/heal_by_event.yml",
         "roles/monitoring/tasks/files.yml",
-        "roles/remove/tasks/record.yml",
         "roles/reset/tasks/preflight.yml",
         "roles/upgrade/tasks/write_order.yml",
     ]

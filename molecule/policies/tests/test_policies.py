@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 import shutil
 
 import pytest
@@ -305,6 +306,9 @@ def test_machine_of_a_pool_enforces_them(shop, api, kubectl, hosts, addresses, i
     groups = yaml.safe_load((smaller / "hosts.yml").read_text())
     del groups["workers"]["hosts"]["w2"]
     (smaller / "hosts.yml").write_text(yaml.safe_dump(groups))
+    # A machine of a pool can have the name only without the ban.
+    record = smaller / "expelled_hosts.txt"
+    record.write_text(re.sub(r"(?m)^(w2 removed at (\S+), its certificates end by) \S+", r"\1 \2", record.read_text()))
     with Cloud(Lab(cache=paths.cache(), architecture=platform.architecture()), inventory=inventory).served() as cloud:
         pool = {"names": "w2*", "network": "192.168.77.0/24", "maximum": 1, "architectures": [platform.architecture()]}
         settings = json.dumps({"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": pool}})

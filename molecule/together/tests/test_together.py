@@ -10,6 +10,7 @@ import contextlib
 import json
 import os
 import shutil
+import ssl
 import subprocess
 import urllib.parse
 from pathlib import Path
@@ -23,7 +24,7 @@ from lab import helm, paths, platform
 from lab.cloud import Cloud
 from lab.podman import Lab
 from tests import stored_snapshots
-from tests.cluster.api import connect
+from tests.cluster.api import Api, connect
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import all_voters, encryption_keys_in_use, find_leader, member_roles
 from tests.cluster.hosts import changed_items, managed_state, run_command, run_parallel
@@ -293,6 +294,21 @@ def test_worker_is_off_for_maintenance(hosts):
     assert WORKER in ready_nodes(api)
     assert not api.get(f"/api/v1/nodes/{WORKER}")["spec"].get("unschedulable")
     assert_unchanged(run(FIRST_CONTROL_NODE, "site"))
+
+
+def test_removed_worker_returns_without_its_former_key(hosts, tmp_path):
+    api, key = first_api(), tmp_path / "kubelet.pem"
+    key.write_text(run_command(hosts[WORKER], "cd /etc/kubernetes/kubelet && cat client.crt client.key"))
+    context = ssl.create_default_context(cafile=FIRST_CONTROL_NODE / "pki/kubernetes/trusted.crt")
+    context.load_cert_chain(key)
+    key.unlink()
+    former = Api(server=f"https://{api.host}:{api.port}", context=context)
+    assert former.request("/api/v1/services").status == 200
+    assert_ok(run_playbook("remove", "-e", f"remove_hosts={WORKER}", inventory=FIRST_CONTROL_NODE))
+    assert "revoked" in former.request("/api/v1/services").text
+    assert_ok(run_playbook("site", inventory=FIRST_CONTROL_NODE))
+    assert WORKER in ready_nodes(api)
+    assert "revoked" in former.request("/api/v1/services").text
 
 
 def test_backup_passes_the_drill(hosts):

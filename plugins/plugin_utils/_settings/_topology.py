@@ -258,6 +258,11 @@ def _build_api(inventory: Inventory, *, service: str) -> Api:
         names=sorted(alt_names - addresses),
         addresses=sorted(addresses, key=ipaddress.IPv4Address),
         token_issuers=_list_token_issuers(inventory),
+        own_authorization=[
+            host
+            for host in inventory.masters
+            if "authorization-config" in inventory.get_flags(host, "masters_api_server_flags")
+        ],
     )
 
 

@@ -66,4 +66,5 @@ masters_pki_passphrase: "{{ pki_passphrase | default('') }}"
 
 # No settings: the playbooks of the collection pass these parameters to the role.
 __masters_planned_bans: []  # the lines that this run adds to expelled_hosts.txt
+__masters_outside: []  # the masters that get them although the limit leaves them out
 __masters_ends_adoption: false  # whether a rollback to kubeadm is ruled out. In check mode, the hosts do not show that

@@ -3,9 +3,4 @@
 - name: Write the authorization configuration, which has the bans
   quorate.kubernetes.builtin:
     module: copy
-    arguments:
-      content: "{{ __masters_authorization_file }}"
-      dest: "{{ __masters_authorization_path }}"
-      owner: kube-apiserver
-      group: kube-apiserver
-      mode: "0600"
+    arguments: "{{ __masters_authorization_copy }}"

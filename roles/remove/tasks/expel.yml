@@ -5,17 +5,15 @@
     pki_directory: "{{ remove_pki_directory }}"
     pki_passphrase: "{{ remove_pki_passphrase }}"
     names: "{{ remove_plan.banned }}"
-    servers: "{{ cluster_topology.api.servers | dict2items | rejectattr('key', 'in', __remove_uninformed) | items2dict }}"
+    servers: "{{ __remove_informed_servers }}"
   register: remove_expelled
 
 # Report it now, because it is computed from pods that are deleted already. A later failure would lose it.
 - name: Report what to rotate
   ansible.builtin.debug:
     msg: "{{ remove_expelled.report }}"
-  when: remove_compromised | bool
 
 - name: Repeat in the summary what to rotate
   quorate.kubernetes.summary:
     next: "{{ remove_expelled.report }}"
     state: noted
-  when: remove_compromised | bool

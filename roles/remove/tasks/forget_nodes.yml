@@ -17,8 +17,13 @@
         {{ __remove_regroup if __remove_members else '' }}
         {{ __remove_settle if cluster_topology.etcd_replaced else '' }}
         Otherwise the next run of site {{ __remove_otherwise }}.
-        {{ __remove_inform if remove_plan.banned and __remove_uninformed else '' }}
     state: noted
+
+- name: Note which keys stay valid
+  quorate.kubernetes.summary:
+    next: "{{ remove_plan.valid_keys }}"
+    state: noted
+  when: remove_plan.valid_keys | length > 0
 
 # Otherwise runs would leave a new host with the same name alone.
 - name: End the maintenance of the hosts that have left

@@ -11,7 +11,7 @@
 #   Read the etcd members                                                once      etcd_members.yml       etcd_info
 #   Read the nodes                                                       once      nodes.yml              nodes_info
 #   Plan the removal before anything is changed                          once      preflight.yml          removal_plan
-#   Record the bans for later runs                                       once      record.yml             lineinfile
+#   Record the bans for later runs                                       once      record.yml             cluster_records
 #   Delete the API objects of the banned hosts                           once      expel.yml              expelled_nodes, summary
 #   Ban compromised hosts from etcd                                      once      etcd_users.yml         etcd_access
 #   Check that the hosts may leave while others are out for maintenance  once      check_maintenance.yml  maintenance_check
@@ -19,8 +19,8 @@
 #   Drain the nodes that leave                                           once      drain.yml              applications_info, node
 #   Remove members from etcd                                             once      members.yml            etcd_member, etcd_access
 #   Clean up hosts of which only the etcd member leaves                  together  clear_etcd.yml         etcd_member, components, timer, file
-#   Record their bans for later runs                                     once      record.yml             lineinfile
-#   Delete their API objects                                             once      expel.yml              expelled_nodes, summary
+#   Record their bans for later runs                                     once      record.yml             cluster_records
+#   Confirm their bans                                                   once      confirm_bans.yml       expelled_nodes, summary
 #   Delete the nodes                                                     once      forget_nodes.yml       node, summary, maintenance_record
 #   Check that the members have left etcd                                once      verify_members.yml     etcd_info
 #   Check that the nodes have left the API                               once      verify_nodes.yml       nodes_info

@@ -7,5 +7,4 @@
     compromised: "{{ remove_compromised }}"
     abandon_volumes: "{{ remove_abandon_volumes }}"
     force: "{{ remove_force }}"
-    pki_directory: "{{ remove_pki_directory }}"
   register: remove_plan

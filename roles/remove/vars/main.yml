@@ -5,12 +5,11 @@ __remove_members: "{{ remove_members | quorate.kubernetes.as_declared('remove_me
 # The module topology reads the groups leaving and leaving_etcd.
 remove_group: "{{ 'leaving' if inventory_hostname in __remove_hosts else 'leaving_etcd' if inventory_hostname in __remove_members else 'staying' }}"
 
-# Masters that have not got the list of expelled hosts, because they are unreachable.
-__remove_uninformed: "{{ cluster_topology.masters | reject('in', ansible_play_hosts) }}"
-__remove_inform: Run site as soon as {{ __remove_uninformed | join(', ') }} is back, because its API server lacks the new bans.
+# An unreachable master gets the bans in a later run.
+__remove_informed_servers: "{{ cluster_topology.api.servers | dict2items | selectattr('key', 'in', ansible_play_hosts) | items2dict }}"
 
-# Whether nodes leave with their keys, although they are not compromised.
 __remove_bans_after_drain: "{{ remove_plan.banned | length > 0 and not remove_compromised | bool }}"
+__remove_reset_nodes: "{{ lookup('quorate.kubernetes.plan', 'removal.reset') | map('quorate.kubernetes.node_name') | list }}"
 
 # In check mode the report says to change the inventory only after the removal. Otherwise etcd would keep members that the inventory lacks.
 __remove_when: "{{ 'After the removal, and not before, change the inventory.' if ansible_check_mode else 'Now change the inventory.' }}"

@@ -16,4 +16,26 @@
     state: absent
   # The certificate of this task may change every node, so no host that leaves gets it.
   delegate_to: "{{ __reset_master }}"
-  when: __reset_leaves_masters and not (reset_force | bool and reset_api_servers.servers.values() | reject('equalto', '') | length == __reset_servers | length)
+  when: __reset_uses_api
+
+- name: Confirm the bans
+  when: __reset_uses_api
+  # One ban for all nodes.
+  run_once: true
+  block:
+    - name: Wait until the API servers refuse the nodes
+      quorate.kubernetes.expelled_nodes:
+        server: "{{ __reset_servers[__reset_master] }}"
+        pki_directory: "{{ reset_pki_directory }}"
+        pki_passphrase: "{{ reset_pki_passphrase }}"
+        names: []
+        removed: "{{ __reset_node_names }}"
+        planned: "{{ __reset_bans.lines }}"
+        servers: "{{ __reset_servers | dict2items | rejectattr('key', 'in', __reset_uninformed) | items2dict }}"
+      delegate_to: "{{ __reset_master }}"  # as above
+      register: __reset_confirmed
+
+    - name: Note which API servers lack the bans
+      quorate.kubernetes.summary:
+        next: "{{ __reset_confirmed.report }}"
+        state: noted

@@ -9,8 +9,10 @@
 #                                                                                                                   etcd_quorum, etcd_info, api_servers_info,
 #                                                                                                                   lineinfile
 #   Remove members from etcd, one at a time                                one at a time  leave_etcd.yml            etcd_member
+#   Ban the nodes in the cluster that stays                                once           ban.yml                   cluster_records, copy
 #   Reset the hosts                                                        together       reset_host.yml            host_reset
-#   Delete the nodes from the cluster that stays                           together       forget_node.yml           api_servers_info, node
+#   Delete the nodes from the cluster that stays                           together       forget_node.yml           api_servers_info, node, expelled_nodes,
+#                                                                                                                   summary
 #   End the maintenance of hosts, if the whole cluster is reset            once           end_maintenance.yml       maintenance_record
 #   Let site build a new cluster, if the whole cluster is reset            once           permit_build.yml          build_permit
 #   Back up the CAs                                                        once           back_up_control_node.yml  local_backup

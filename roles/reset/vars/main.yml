@@ -22,6 +22,10 @@ __reset_leaves_masters: "{{ inventory_hostname in cluster_topology.nodes and __r
 # If no master stays, the name is not used.
 __reset_ready: "{{ reset_api_servers.servers | default({}) | dict2items | rejectattr('value') | map(attribute='key') }}"
 __reset_master: "{{ (__reset_ready + __reset_staying_masters + [inventory_hostname]) | first }}"
+__reset_uses_api: "{{ __reset_leaves_masters and (__reset_ready | length > 0 or not reset_force | bool) }}"
+
+# Masters that get the bans in a later run.
+__reset_uninformed: "{{ __masters_sent.results | selectattr('unreachable', 'defined') | map(attribute='item') | list }}"
 
 __reset_loss: "{{ __reset_loss_of_members if __reset_staying_etcd else __reset_loss_of_all }}"
 __reset_loss_of_members: >-
@@ -33,6 +37,7 @@ __reset_data: "{{ 'deleted' if reset_delete_data | bool else 'renamed on the hos
 __reset_storage_directory: "{{ addons_storage_directory | default('/var/lib/local-path') }}"
 __reset_is_node: "{{ 'kubelet' in ansible_facts.host_observation.components | default({}) }}"
 __reset_nodes: "{{ cluster_topology.nodes | select('in', ansible_play_hosts) | list }}"
+__reset_node_names: "{{ __reset_nodes | map('quorate.kubernetes.node_name') | list }}"
 __reset_on_disks: "{{ __reset_nodes | map('extract', hostvars, '__reset_disk') | map(attribute='volumes', default=[]) | list }}"
 __reset_disk_volumes: "{{ dict(__reset_nodes | map('quorate.kubernetes.node_name') | zip(__reset_on_disks)) }}"
 __reset_volumes: >-

@@ -301,8 +301,10 @@ class Server(Member):
         return {"nodes": [], "waiting": []}
 
     def expelled_nodes(self, given):
-        deleted = self.node({**given, "state": "absent", "nodes": [{"name": name} for name in given["names"]]})
-        return {"changed": deleted["changed"], "plan": [], "waiting": [], "service_accounts": [], "secrets": []}
+        self._server(given)
+        nodes = [{"name": name} for name in given["names"]]
+        changed = bool(nodes) and self.node({**given, "state": "absent", "nodes": nodes})["changed"]
+        return {"changed": changed, "plan": [], "waiting": [], "service_accounts": [], "secrets": []}
 
     def api_servers_info(self, given):
         causes = {name: self._problem_at(url) for name, url in given["servers"].items()}

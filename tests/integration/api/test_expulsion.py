@@ -87,7 +87,7 @@ def test_only_certificates_from_after_a_removal_are_accepted(cluster: harness.Cl
     def issued_after(year: int, host: str = "x3") -> _client.Client:
         return client(cluster, f"system:node:{host}", f"{_authorization.GROUP_PREFIX}{year}-01-01T00:00:00Z")
 
-    users = [*(f"{number:064}" for number in range(1500)), "system:node:x3"]
+    users = [*(f"{number:064}" for number in range(2500)), "system:node:x3"]
     former = client(cluster, "system:node:x3", "system:nodes")
     harness.authorization_file(
         cluster.folder, expelled=("x4",), revocations=dict.fromkeys(users, "2027-01-01T00:00:00Z")
@@ -99,6 +99,51 @@ def test_only_certificates_from_after_a_removal_are_accepted(cluster: harness.Cl
     finally:
         harness.authorization_file(cluster.folder)
         harness.wait_for(lambda: status(former) == 200, description="the API server accepts it again", timeout=40)
+
+
+def test_banned_client_and_the_log_get_no_other_name(cluster: harness.Cluster) -> None:
+    others = {f"colleague-{number}": "2027-01-01T00:00:00Z" for number in range(4000)}
+    dana = client(cluster, "dana")
+    log = cluster.folder / "kube-apiserver.log"
+    harness.authorization_file(cluster.folder, expelled=("x5",), revocations={**others, "dana": "2027-01-01T00:00:00Z"})
+    try:
+        harness.wait_for(lambda: status(dana) == 500, description="the API server refuses the user", timeout=90)
+        logged_before = log.stat().st_size
+        for _number in range(20):
+            with pytest.raises(_client.KubernetesError, match="revoked") as refusal:
+                dana.get_text("/api")
+            assert not re.search("colleague|x5", str(refusal.value))
+        logged = log.read_bytes()[logged_before:].decode()
+        assert not re.search("colleague|x5", logged)
+        lines = [line for line in logged.splitlines() if "dana" in line]
+        assert len(lines) <= 20
+        assert max(map(len, lines)) < 300
+    finally:
+        harness.authorization_file(cluster.folder)
+        harness.wait_for(lambda: status(dana) == 200, description="the API server accepts the user again", timeout=40)
+
+
+def test_second_removal_is_confirmed_only_when_the_newer_certificates_are_refused(cluster: harness.Cluster) -> None:
+    first, second = "2027-01-01T00:00:00Z", "2027-02-01T00:00:00Z"
+    users = _authorization.get_node_users("x6")
+    planned = [f"x6 removed at {second}, its certificates end by 2999-01-01T00:00:00Z"]
+    arguments: dict[str, Any] = {"names": [], "removed": ["x6"], "planned": planned, "servers": {"m1": cluster.server}}
+    oldest = client(cluster, "system:node:x6", "system:nodes")
+    cluster.create_node("x6")
+    harness.authorization_file(cluster.folder, revocations=dict.fromkeys(users, first))
+    try:
+        harness.wait_for(lambda: status(oldest) == 500, description="the API server refuses the host", timeout=40)
+        waiting = cluster.run_playbook("expelled_nodes", wait_timeout=1, **arguments)
+        assert "still accepts system:node:x6" in waiting["msg"]
+
+        harness.authorization_file(cluster.folder, revocations=dict.fromkeys(users, second))
+        done = cluster.run_playbook("expelled_nodes", **arguments)
+        assert (done.get("failed", False), done["changed"], done["report"]) == (False, False, [])
+        assert cluster.get("node", "x6")
+    finally:
+        cluster.kubectl("delete", "node", "x6")
+        harness.authorization_file(cluster.folder)
+        harness.wait_for(lambda: status(oldest) == 200, description="the API server accepts it again", timeout=40)
 
 
 def pod(name: str) -> dict[str, Any]:

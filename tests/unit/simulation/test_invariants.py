@@ -88,6 +88,8 @@ HISTORIES = {
     "site changes a version": ([("upgrade", OK, with_runc("1")), ("site", OK, with_runc("2"))], [13]),
     "upgrade changes a version": ([("site", OK, with_runc("1")), ("upgrade", OK, with_runc("2"))], []),
     "worker starts after a drain": ([("upgrade", Outcome(0, late_room=("w2 has started",)), seen("old"))], [14]),
+    "removed host is not banned": ([("remove remove_hosts=m3", OK, seen("old"))], [15]),
+    "reset host is not banned": ([("reset --limit=m3", OK, seen("old"))], [15]),
     "another command is refused": ([("site killed=m1:1", KILLED, seen("old")), ("upgrade", FAILED, seen("old"))], []),
 }
 

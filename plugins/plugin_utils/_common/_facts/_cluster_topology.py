@@ -92,6 +92,7 @@ class Api(TypedDict):
     names: list[str]  # in the certificates of all API servers
     addresses: list[str]  # likewise
     token_issuers: list[str]  # of service account tokens. The first one signs
+    own_authorization: list[str]  # masters whose flags replace or remove the file with the bans
 
 
 class Network(TypedDict):

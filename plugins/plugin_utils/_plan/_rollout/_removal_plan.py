@@ -16,6 +16,8 @@ from ....module_utils._etcd import _quorum
 from ....module_utils._names import index_by_node_name, to_node_name
 from ....module_utils._pools._model import POOL
 from ....module_utils._problem import show_hosts, to_one_line
+from ....module_utils._witness._peers import MASTER_LABEL
+from ..._state._expulsion import _expulsion_report
 from . import _volume_report
 
 ABANDON_HINT = "add -e remove_abandon_volumes=true"
@@ -76,6 +78,7 @@ class RemovalPlan:
         deleted: nodes whose Node object is deleted at the end.
         banned: hosts whose certificates the API servers have to refuse.
         sentences: the plan for the user, a sentence for each host.
+        valid_keys: a line about the keys that no ban reaches, for each master and member.
     """
 
     problems: tuple[str, ...]
@@ -84,6 +87,7 @@ class RemovalPlan:
     deleted: tuple[str, ...]
     banned: tuple[str, ...]
     sentences: tuple[str, ...]
+    valid_keys: tuple[str, ...]
 
 
 def plan_removal(request: RemovalRequest, state: ClusterState, *, force: bool = False) -> RemovalPlan:
@@ -96,7 +100,7 @@ def plan_removal(request: RemovalRequest, state: ClusterState, *, force: bool = 
     banned = request.hosts
     if not request.compromised:
         drained = tuple(name for name in deleted if is_ready[name])
-        banned = tuple(name for name in request.hosts if _keeps_certificates(name, state))
+        banned = tuple(name for name in request.hosts if _has_node_certificates(name, state))
 
     problems = [*_check_names(request, state, members=members), *_check_running_masters(drained, state)]
     if members and not force:
@@ -112,6 +116,7 @@ def plan_removal(request: RemovalRequest, state: ClusterState, *, force: bool = 
             name, request, state, is_member=name in members, is_drained=name in drained, is_banned=name in banned
         )
         sentences.append(f"{name}: {'; '.join(steps)}.")
+    valid_keys = () if request.compromised else tuple(_describe_valid_keys(request, state, members=members))
     return RemovalPlan(
         problems=tuple(problems),
         members=members,
@@ -119,6 +124,7 @@ def plan_removal(request: RemovalRequest, state: ClusterState, *, force: bool = 
         deleted=deleted,
         banned=banned,
         sentences=tuple(sentences + volume_lines),
+        valid_keys=valid_keys,
     )
 
 
@@ -129,13 +135,19 @@ def _with_inventory_names(request: RemovalRequest, state: ClusterState) -> Clust
     return dataclasses.replace(state, nodes=nodes)
 
 
-def _keeps_certificates(name: str, state: ClusterState) -> bool:
-    """Whether a node leaves without a reset. One of a pool does not count, because its certificates expire soon."""
-    node = next((node for node in state.nodes if node["name"] == name), None)
+def _has_node_certificates(name: str, state: ClusterState) -> bool:
+    """Whether a host needs a ban. A reset is not enough, because a copy of its disk may exist.
+
+    A node of a pool does not count, because its certificates expire soon.
+    """
+    node = _find_node(name, state)
     if name in state.leaving:
-        is_node = bool(node) or not {"master", "worker"}.isdisjoint(state.leaving[name])
-        return is_node and name in state.dead
-    return node is not None and POOL not in node.get("labels", {})
+        return bool(node) or not {"master", "worker"}.isdisjoint(state.leaving[name])
+    return bool(node) and POOL not in node.get("labels", {})
+
+
+def _find_node(name: str, state: ClusterState) -> Mapping[str, Any]:
+    return next((node for node in state.nodes if node["name"] == name), {})
 
 
 def _check_running_masters(ready: Collection[str], state: ClusterState) -> Iterator[str]:
@@ -225,24 +237,28 @@ def _describe_steps(
     if not is_whole_host:
         yield "etcd is removed from the host, and its data is backed up"
         return
-    yield from _describe_cleanup(name, request, state, is_banned=is_banned)
-    if any(str(node["name"]) == name for node in state.nodes):
+    yield _describe_cleanup(name, request, state)
+    if is_banned and not request.compromised:
+        yield "the API servers refuse the certificates of its node"
+    if _find_node(name, state):
         yield "its Node object is deleted"
 
 
-def _describe_cleanup(name: str, request: RemovalRequest, state: ClusterState, *, is_banned: bool) -> Iterator[str]:
-    """Yield what happens to the files and keys of a host."""
+def _describe_cleanup(name: str, request: RemovalRequest, state: ClusterState) -> str:
+    """Say what happens to the files of a host."""
     if name in state.leaving and name not in state.dead:
-        yield "everything of the collection is removed from the host, and its data is backed up"
-        return
+        return "everything of the collection is removed from the host, and its data is backed up"
     if request.compromised:
-        yield "the host itself is not contacted: switch it off"
-        return
-    yield "the host itself is not reachable, and is not changed"
-    if is_banned:
-        yield "the API servers refuse the certificates of its node"
-    if not {"master", "etcd"}.isdisjoint(state.leaving.get(name, ())):
-        yield "its disk still has keys that no ban reaches: erase it, or run the playbook rotate_all"
+        return "the host itself is not contacted: switch it off"
+    return "the host itself is not reachable, and is not changed"
+
+
+def _describe_valid_keys(request: RemovalRequest, state: ClusterState, *, members: Collection[str]) -> Iterator[str]:
+    for name in request.hosts:
+        # The inventory may lack the host already.
+        is_master = "master" in state.leaving.get(name, ()) or MASTER_LABEL in _find_node(name, state).get("labels", {})
+        if is_master or name in members:
+            yield _expulsion_report.describe_valid_keys(name, is_master=is_master)
 
 
 def _describe_volumes(request: RemovalRequest, state: ClusterState) -> tuple[list[str], str]:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: tells the user what to do after hosts were expelled."""
+"""Private to quorate.kubernetes: tells the user what to do after hosts were banned."""
 
 from __future__ import annotations
 
@@ -10,7 +10,9 @@ from collections.abc import Collection
 from ....module_utils import _component_table
 from ....module_utils._etcd._snapshot_plan import UPLOAD_KIND
 from ....module_utils._kubernetes._exposure import ExposedSecrets
+from ....module_utils._problem import show_hosts
 from ..._settings._hosts._expulsion import FILE
+from . import _authorization
 
 
 def list_secrets_to_rotate(kinds: Collection[str], exposed: ExposedSecrets) -> list[str]:
@@ -122,6 +124,41 @@ def build_report(
             "docs/security.md#a-master-or-an-etcd-node-is-compromised."
         )
     return lines
+
+
+def build_removal_report(
+    hosts: Collection[str], *, uninformed: Collection[str], with_own_file: Collection[str]
+) -> list[str]:
+    """Return what is left to do until each API server refuses hosts that have left in the ordinary way.
+
+    Args:
+        hosts: the names of their nodes.
+        uninformed: the masters that have not got the ban.
+        with_own_file: the masters whose API servers do not read it, because of the user's flags.
+    """
+    names = show_hosts(hosts)
+    lines = []
+    if uninformed:
+        lines.append(
+            f"The run has not reached {', '.join(uninformed)}, so the API server there lacks the ban of {names}. "
+            "Run the playbook site as soon as it is back."
+        )
+    if with_own_file:
+        lines.append(
+            f"The API server of {', '.join(with_own_file)} has your own authorization-config. It accepts the keys of "
+            f"{names} until you copy the authorizers expelled-hosts* from {_authorization.PATH} to the top of your file."
+        )
+    return lines
+
+
+def describe_valid_keys(host: str, *, is_master: bool) -> str:
+    """Say which keys of a former master or etcd member no ban reaches."""
+    keys = "its etcd certificates, which read and write all of etcd"
+    if is_master:
+        keys = (
+            "the certificates of the control plane and for etcd, the service account signing key and the encryption key"
+        )
+    return f"These keys of {host} stay valid: {keys}. If its disk or a copy of it may still have them, run the playbook rotate_all."
 
 
 def _has_etcd_access(kinds: Collection[str]) -> bool:

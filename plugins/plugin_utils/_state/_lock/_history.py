@@ -52,7 +52,7 @@ _PHRASES = {
     "etcd_member": "changed the etcd membership",
     "etcd_quorum": "transferred the etcd leadership",
     "etcd_snapshot": "saved or restored an etcd snapshot",
-    "expelled_nodes": "deleted compromised Nodes",
+    "expelled_nodes": "deleted banned Nodes",
     "file": "changed files",
     "helm_release": "changed Helm releases",
     "host_reset": "removed the installation",

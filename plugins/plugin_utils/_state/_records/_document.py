@@ -17,6 +17,7 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import Any, NotRequired, TypedDict
 
+from ..._settings._hosts import _expulsion
 from . import _access, _applied, _revision
 
 
@@ -68,6 +69,7 @@ class Document:
     """What a host stores. C(records) has the text of each record, by the name of its file.
 
     Each part says how new it is, so the copies of several hosts can be merged. Times are seconds since the epoch.
+    C(rejoined) has the removed hosts that may have got new certificates, each with the time in the line of that removal.
     """
 
     records: Mapping[str, str] = dataclasses.field(default_factory=dict)
@@ -78,6 +80,7 @@ class Document:
     scale: ScaleCopy = dataclasses.field(default_factory=lambda: ScaleCopy(number=0, record=""))
     applied: _applied.Applied | None = None
     access: _access.Access = dataclasses.field(default_factory=dict)
+    rejoined: Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
 def merge(*documents: Document) -> Document:
@@ -93,6 +96,7 @@ def merge(*documents: Document) -> Document:
     passphrases = max(documents, key=lambda document: document.passphrases["number"]).passphrases
     scale = max(documents, key=lambda document: document.scale["number"]).scale
     all_applied = [document.applied for document in documents if document.applied]
+    rejoined = sorted(entry for document in documents for entry in document.rejoined.items())
     return Document(
         records=records,
         rotation=rotation,
@@ -102,7 +106,26 @@ def merge(*documents: Document) -> Document:
         scale=scale,
         applied=max(all_applied, key=lambda applied: applied["number"], default=None),
         access=_access.merge(document.access for document in documents),
+        rejoined=dict(rejoined),
     )
+
+
+def with_rejoined(document: Document, nodes: Iterable[str]) -> Document:
+    """Return a copy in which these nodes may have certificates that are newer than their last removal."""
+    removals = _list_removals(document)
+    rejoined = {name: removals[name] for name in nodes if name in removals}
+    return dataclasses.replace(document, rejoined={**document.rejoined, **rejoined})
+
+
+def list_rejoined(document: Document) -> list[str]:
+    """Return the removed hosts that need another ban when they leave, also if the API no longer has their Node."""
+    return [name for name, time in _list_removals(document).items() if document.rejoined.get(name, "") >= time]
+
+
+def _list_removals(document: Document) -> dict[str, str]:
+    """Return the time of the last removal of each host."""
+    bans = _expulsion.parse(document.records.get(_expulsion.FILE, ""))
+    return dict(sorted((ban.host, ban.time) for ban in bans if ban.verb == _expulsion.REMOVED))
 
 
 def with_drill_begun(document: Document, *, now: int) -> Document:

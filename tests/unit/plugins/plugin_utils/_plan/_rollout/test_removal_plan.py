@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
+from ansible_collections.quorate.kubernetes.plugins.module_utils._witness._peers import MASTER_LABEL
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout._removal_plan import (
     ClusterState,
     RemovalPlan,
@@ -135,7 +136,8 @@ def test_problems(hosts: str, members: str, state: ClusterState, words: str) -> 
 @pytest.mark.parametrize(
     ("name", "state", "is_banned"),
     [
-        pytest.param("w2", cluster_state({"w2": WORKER}), False, id="it is reset"),
+        pytest.param("w2", cluster_state({"w2": WORKER}), True, id="it is reset"),
+        pytest.param("m3", cluster_state({"m3": MASTER}), True, id="master"),
         pytest.param("w2", cluster_state({"w2": WORKER}, down="w2", dead="w2"), True, id="dead"),
         pytest.param("w2", cluster_state({"w2": WORKER}, dead="w2", nodes="m1"), True, id="its Node is deleted"),
         pytest.param("x9", cluster_state({}, nodes="x9"), True, id="no longer in the inventory"),
@@ -148,8 +150,30 @@ def test_problems(hosts: str, members: str, state: ClusterState, words: str) -> 
         ),
     ],
 )
-def test_node_that_keeps_its_keys_is_banned(name: str, state: ClusterState, *, is_banned: bool) -> None:
+def test_node_of_the_inventory_is_banned(name: str, state: ClusterState, *, is_banned: bool) -> None:
     assert plan_removal(RemovalRequest((name,)), state).banned == (name,) * is_banned
+
+
+@pytest.mark.parametrize(
+    ("name", "state", "keys"),
+    [
+        pytest.param("w2", cluster_state({"w2": WORKER}), "", id="worker"),
+        pytest.param("m3", cluster_state({"m3": MASTER}), "signing key", id="master"),
+        pytest.param("m3", cluster_state({"m3": ("master",)}, members="e1"), "signing key", id="master without etcd"),
+        pytest.param("e1", cluster_state({"e1": ("etcd",)}, members="e1 e2 e3"), "all of etcd", id="member"),
+        pytest.param(
+            "x9",
+            dataclasses.replace(
+                cluster_state({}), nodes=[{"name": "x9", "ready": False, "labels": {MASTER_LABEL: ""}}]
+            ),
+            "signing key",
+            id="master that the inventory lacks",
+        ),
+    ],
+)
+def test_keys_that_stay_valid_are_named(name: str, state: ClusterState, keys: str) -> None:
+    lines = plan_removal(RemovalRequest((name,)), state).valid_keys
+    assert [name in line and keys in line for line in lines] == [True] * bool(keys)
 
 
 def test_compromised_host_is_not_contacted() -> None:

@@ -5,14 +5,17 @@ import json
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records._document import (
     Document,
+    list_rejoined,
     merge,
     sign,
     verify,
     with_drill_begun,
     with_drill_passed,
+    with_rejoined,
 )
 
 OLD = _revision.advance("1  a\n")
@@ -73,3 +76,16 @@ def test_last_drill_counts_also_beside_the_copy_of_a_host_that_missed_it(now):
     passed = with_drill_passed(with_drill_begun(failed, now=now), snapshot="b.db", now=now)
     assert merge(PASSED, failed, passed) == merge(passed, failed, PASSED) == passed
     assert passed.drill["begun"] <= passed.drill["time"]
+
+
+def test_host_has_rejoined_until_its_next_removal():
+    line = "w2 removed at {}-01-01T00:00:00Z, its certificates end by 2999-01-01T00:00:00Z\n"
+    first = _revision.advance(line.format(2027))
+    removed = Document({_expulsion.FILE: first})
+    assert list_rejoined(with_rejoined(removed, ["w1"])) == []
+    rejoined = with_rejoined(removed, ["w1", "w2"])
+    assert list_rejoined(merge(rejoined, removed)) == list_rejoined(merge(removed, rejoined)) == ["w2"]
+
+    removed_again = merge(rejoined, Document({_expulsion.FILE: _revision.advance(first + line.format(2028))}))
+    assert list_rejoined(removed_again) == []
+    assert list_rejoined(merge(with_rejoined(removed_again, ["w2"]), rejoined)) == ["w2"]
