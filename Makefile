@@ -178,7 +178,7 @@ playbook-tests: ## the unit tests of playbooks with other versions of ansible-co
 
 .PHONY: interface-tests
 interface-tests: ## test the private interfaces of ansible-core that the collection needs, with each other version
-	@tests/gate/with_ansible.sh all tests/unit/plugins/plugin_utils/_common/test_ansible.py $(ARGS)
+	@tests/gate/with_ansible.sh all tests/unit/plugins/plugin_utils/_common/test_ansible.py tests/unit/playbooks/test_vault_origins.py $(ARGS)
 
 # `make test-lab` leaves pylint, the lab and the tests to the target lint. It also leaves out import, which loads each file on its own.
 .PHONY: sanity

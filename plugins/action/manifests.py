@@ -18,6 +18,7 @@ from ..module_utils._host_observation import Observation
 from ..module_utils._kubernetes import _manifests_plan, _object_record
 from ..module_utils._problem import MAX_SHOWN_PROBLEMS
 from ..plugin_utils._action import _api, _base, _printed_result
+from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _observation
 from ..plugin_utils._common._formats import _text_mask
 from ..plugin_utils._common._run_files import _journal, _vaulted
@@ -120,8 +121,9 @@ def _hide_encrypted_files(result: dict[str, Any], objects: Iterable[Manifest]) -
             texts.update(_vaulted_values.list_texts(manifest))
     if not texts:
         return result
-    forms = _text_mask.list_forms(_text_mask.list_encodings(texts - names))
-    return _printed_result.hide(result, _text_mask.TextMask(forms))
+    mask = _text_mask.TextMask(_text_mask.list_forms(_text_mask.list_encodings(texts - names)))
+    _ansible.rewrite_pending_warnings(mask.hide)
+    return _printed_result.hide(result, mask)
 
 
 class ActionModule(_api.ApiAction):

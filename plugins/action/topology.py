@@ -83,7 +83,8 @@ class ActionModule(_base.LocalAction):
         variables = {host: _ansible.get_raw_variables(hostvars, host) for host in hosts}
         if _is_second_playbook(variables.values(), run=arguments["run"]):
             return {"failed": True, "msg": SECOND_PLAYBOOK}
-        _vaulted_values.search(self, task_vars, hosts=variables)
+        # A later check of the same run would decrypt the same values again.
+        _vaulted_values.search(self, task_vars, hosts={} if arguments["run"] else variables)
 
         run = _checkout.read_settings(self, arguments, task_vars, variables=variables)
         if problems := run.problems or _check_copy(run):

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import gc
 from collections.abc import Mapping
+from pathlib import Path
 from typing import Any, ClassVar
 
 from ansible.errors import AnsibleActionFail
@@ -18,7 +19,7 @@ from ansible.plugins.action import ActionBase
 from .._common import _ansible, _local
 from .._common._facts import _cluster_topology, _observation
 from .._common._run_files import _journal, _new_hosts, _vaulted
-from .._settings._variables import _vaulted_values
+from .._settings._variables import _templates, _vaulted_values
 from . import _arguments, _contact, _printed_result, _short_diff
 
 MAX_DETAILS = 100
@@ -85,7 +86,7 @@ class Action(ActionBase):
             _ansible.turn_off_diff(self)
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.notes = _journal.Notes(self._describe_task(phase, task_vars), run=_observation.get_run_id(task_vars))
-        if not (self.is_task_of_collection(task_vars) and _cluster_topology.find_topology(task_vars)):
+        if not (self._is_in_own_file() and _cluster_topology.find_topology(task_vars)):
             # The check of the inventory has not seen the variables of this task.
             _vaulted_values.search(self, task_vars, hosts={})
 
@@ -125,6 +126,12 @@ class Action(ActionBase):
 
     def is_task_of_collection(self, task_vars: Mapping[str, Any]) -> bool:
         return task_vars.get("ansible_collection_name") == "quorate.kubernetes" and not self.notes.task.is_hook
+
+    def _is_in_own_file(self) -> bool:
+        """Return whether the task is written in a role or a playbook of the collection."""
+        path = Path(str(self._task.get_path())).resolve()
+        root = _templates.ROLES.resolve().parent
+        return path.is_relative_to(root / "roles") or path.is_relative_to(root / "playbooks")
 
     def _should_shorten_diff(self, task_vars: Mapping[str, Any]) -> bool:
         """Diffs stay complete with -v, and in the tasks of users, who may read them from the result."""

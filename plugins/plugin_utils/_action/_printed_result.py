@@ -44,6 +44,7 @@ def hide(result: Mapping[str, Any], mask: TextMask) -> dict[str, Any]:
 
 def hide_vaulted(result: dict[str, Any], *, is_verbose: bool) -> dict[str, Any]:
     """Return the final result of a task."""
+    _ansible.rewrite_pending_warnings(_vaulted.hide)
     is_printed = is_verbose or any(result.get(name) for name in ("diff", "failed", "warnings", *TEXTS_FOR_PEOPLE))
     if not is_printed or not _vaulted.is_vault_used():
         return result

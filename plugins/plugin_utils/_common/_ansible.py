@@ -10,10 +10,11 @@ a real playbook, on each supported version of ansible-core. It also finds privat
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import importlib.util
 import os
 import signal
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -24,6 +25,7 @@ from ansible.parsing.vault import VaultHelper, VaultLib, VaultSecret, VaultSecre
 from ansible.template import is_trusted_as_template
 
 _SECRETS_MODULE = "ansible.module_utils.secrets"
+_WARNINGS_MODULE = "ansible._internal._display_utils"
 
 
 def get_raw_variables(hostvars: Mapping[str, Any], name: str) -> Mapping[str, Any]:
@@ -301,6 +303,21 @@ def register_secrets(texts: Collection[str]) -> None:
 def get_warning_text(warning: Any) -> str:
     """Return the text of a warning in a result. Those of modules are objects."""
     return str(warning.event.msg if hasattr(warning, "event") else warning)
+
+
+def rewrite_pending_warnings(rewrite: Callable[[str], str]) -> None:
+    """Change the texts of the warnings that Ansible will add to the result of this task.
+
+    Since ansible-core 2.21, those of a module are among them, and not in what an action gets.
+    """
+    # The first releases of ansible-core 2.19 lack this file.
+    if not importlib.util.find_spec(_WARNINGS_MODULE):
+        return
+    task_context = importlib.import_module(_WARNINGS_MODULE).DeferredWarningContext.current(optional=True)
+    warnings = task_context.get_warnings() if task_context else []
+    for position, warning in enumerate(warnings):
+        event = dataclasses.replace(warning.event, msg=rewrite(warning.event.msg))
+        warnings[position] = dataclasses.replace(warning, event=event)
 
 
 def omit_from_verbose_output(result: dict[str, Any]) -> None:

@@ -27,7 +27,7 @@ from ..._common._run_files import _vaulted
 from . import _expressions
 
 NOT_WRITTEN_BY_USERS = frozenset(
-    {"ansible_delegated_vars", "ansible_facts", "cluster_topology", "groups", "hostvars", "vars"}
+    {"ansible_delegated_vars", "ansible_facts", "cluster_topology", "groups", "host_observation", "hostvars", "vars"}
 )
 
 _EXPRESSION = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}", re.DOTALL)
@@ -57,6 +57,12 @@ def list_texts(data: Any) -> Iterator[str]:
     """Yield the values in nested data as text."""
     for value in _list_new_values(data, seen={}):
         yield str(value)
+
+
+def _is_written_by_user(name: str, value: Any) -> bool:
+    """Facts and the results that the collection registers are large, and each host has its own."""
+    is_own_result = name.startswith("__") and isinstance(value, dict) and "changed" in value
+    return name not in NOT_WRITTEN_BY_USERS and not is_own_result
 
 
 def _list_new_values(data: Any, *, seen: dict[int, Any]) -> Iterator[Any]:
@@ -95,7 +101,7 @@ class _Finder:
         self.reads_other_hosts = False
 
     def search(self, variables: Mapping[str, Any]) -> None:
-        written = [value for name, value in variables.items() if name not in NOT_WRITTEN_BY_USERS]
+        written = [value for name, value in variables.items() if _is_written_by_user(name, value)]
         paths = set()
         for value in _list_new_values(written, seen=self._seen):
             if _ansible.is_encrypted_value(value):

@@ -5,12 +5,15 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultSecret
 from ansible.template import trust_as_template
 
 from ansible_collections.quorate.kubernetes.plugins.action import manifests
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _object_record
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _manifests_plan, _object_record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts import _observation
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
 
 
 def namespace(name: str) -> str:
@@ -92,3 +95,18 @@ SAME = {"objects": {"addons": _object_record.compute_wanted_digest([OBJECT], man
 def test_is_applied(arguments: dict[str, Any], observed: list[dict[str, Any]], *, applied: bool) -> None:
     assert manifests.is_applied(arguments, [OBJECT], observed) is applied
     assert not manifests.is_applied(arguments, [{**OBJECT, "metadata": {"name": "other"}}], observed)
+
+
+def test_values_of_an_encrypted_file_are_hidden_but_not_the_names_of_its_objects(tmp_path) -> None:
+    text = "{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}, data: {{key: value-of-{name}}}}}"
+    (tmp_path / "a.yml").write_bytes(_vault.encrypt(text.format(name="encrypted").encode(), "password"))
+    (tmp_path / "b.yml").write_text(text.format(name="clear"))
+    loader = DataLoader()
+    loader.set_vault_secrets([("default", VaultSecret(b"password"))])
+    objects = manifests.read_objects({"files": ["."]}, directory=str(tmp_path), loader=loader)
+    result = _manifests_plan.build_result(_manifests_plan.plan_without_server(objects, present=True))
+    diff = manifests._hide_encrypted_files(result, objects)["diff"]
+    assert {part["after_header"]: part["after"].splitlines()[2] for part in diff} == {
+        "ConfigMap clear": "  key: value-of-clear",
+        "ConfigMap encrypted": "  key: (secret)",
+    }

@@ -298,7 +298,6 @@ def test_variable_of_an_include(tmp_path: Path) -> None:
 
 
 HIDING_ACTION = """
-from pathlib import Path
 from ansible.plugins.action import ActionBase
 
 class ActionModule(ActionBase):
@@ -307,10 +306,11 @@ class ActionModule(ActionBase):
             self._low_level_execute_command("echo censored-$((1 + 1))")
         self._low_level_execute_command("echo printed-$((1 + 1))")
         warnings = self._execute_module("ansible.legacy.warns", {}, task_vars=task_vars)["warnings"]
-        seen = {"warnings": list(map(_ansible.get_warning_text, warnings)), "password": _ansible.has_vault_password()}
-        Path("seen").write_text(json.dumps(seen))
+        _ansible.rewrite_pending_warnings(str.upper)
+        self._display.display(f"has a password: {_ansible.has_vault_password()}")
         _ansible.register_secrets(["registered"])
         result = {"changed": True, "data": "omitted", "diff": {"prepared": "a registered text"}}
+        result["warnings"] = [_ansible.get_warning_text(warning).upper() for warning in warnings]
         _ansible.omit_from_verbose_output(result)
         return result
 """
@@ -340,9 +340,8 @@ def test_what_hides_vaulted_texts(tmp_path: Path) -> None:
     can_mask = _ansible.masks_secrets()
     assert [text in output for text in ("censored-2", "printed-2", "omitted")] == [False, not can_mask, False]
     assert ("a $REDACTED$ text" if can_mask else "a registered text") in output
-    # A version that masks secrets takes the warnings of a module before the action gets its result.
-    expected = {"warnings": [] if can_mask else ["careful"], "password": False}
-    assert json.loads((tmp_path / "seen").read_text(encoding="utf-8")) == expected
+    assert re.findall(r"(?i)\[WARNING\]: (careful)", output) == ["CAREFUL"]
+    assert "has a password: False" in output
 
 
 def test_vault_has_the_format_of_ansible_vault(tmp_path: Path) -> None:
