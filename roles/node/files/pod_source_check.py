@@ -148,10 +148,10 @@ def list_sending_rules(pod: Pod) -> Iterator[str]:
     """Each rule that accepts names the type of the frame, which a VLAN tag changes."""
     ipv4 = [address for address in pod.addresses if ":" not in address]
     ipv6 = [address for address in (*pod.addresses, compute_link_local_address(pod.mac)) if ":" in address]
-    yield f"ether saddr != {pod.mac} counter goto refuse"
     for address in ipv4:
-        yield f"ether type ip ip saddr {address} accept"
-        yield f"ether type arp arp saddr ip {address} accept"
+        yield f"ether saddr {pod.mac} ether type ip ip saddr {address} accept"
+        yield f"ether saddr {pod.mac} ether type arp arp saddr ip {address} accept"
+    yield f"ether saddr != {pod.mac} counter goto refuse"
     yield "ether type != ip6 counter goto refuse"
     for target in ipv6:
         # Before version 1.0.9, nft has no name for the target of an advertisement.
