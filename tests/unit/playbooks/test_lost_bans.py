@@ -123,8 +123,9 @@ def test_variable_keeps_the_earlier_files(cluster):
 
 
 def test_empty_cluster_with_the_former_cas_refuses_the_earlier_files(cluster):
-    cluster.host("m1").empty()
-    cluster.playbook("site", "--extra-vars=cluster_lost_hosts=m1 cluster_start_empty=true").ok()
+    for name in ("m1", "w0001"):
+        cluster.host(name).empty()
+    cluster.playbook("site", "--extra-vars=cluster_start_empty=true").ok()
     assert read_required_group(cluster) in read_groups(cluster.inventory / "admin.kubeconfig")
     assert list_refused_certificates(cluster) == []
 
