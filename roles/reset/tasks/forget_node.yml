@@ -39,3 +39,11 @@
       quorate.kubernetes.summary:
         next: "{{ __reset_confirmed.report }}"
         state: noted
+
+- name: Note that the bans are not confirmed
+  quorate.kubernetes.summary:
+    next: ["No API server has confirmed the ban of {{ __reset_node_names | join(', ') }}. Run the playbook site as soon as the masters are back."]
+    state: noted
+  when: __reset_leaves_masters and not __reset_uses_api
+  # One ban for all nodes.
+  run_once: true

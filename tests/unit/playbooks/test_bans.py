@@ -37,7 +37,7 @@ def read_subjects(cluster, name):
         usages = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
         [user] = certificate.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
         groups = certificate.subject.get_attributes_for_oid(x509.NameOID.ORGANIZATION_NAME)
-        if x509.ExtendedKeyUsageOID.CLIENT_AUTH in usages and name in user.value:
+        if x509.ExtendedKeyUsageOID.CLIENT_AUTH in usages and user.value.endswith(f":{name}"):
             subjects[user.value] = [group.value for group in groups]
     assert len(subjects) >= 3
     return subjects
@@ -124,3 +124,17 @@ def test_removed_master_loses_its_node_and_keeps_the_keys_that_the_summary_names
     run = cluster.playbook("remove", "--extra-vars=remove_hosts=m3").ok()
     assert list_refusing(cluster, subjects) == ["m1", "m2"]
     assert "These keys of m3 stay valid" in read_summary(run)
+
+
+@LONG
+def test_forced_reset_without_a_master_leaves_the_ban_to_the_next_run(cluster):
+    subjects = read_subjects(cluster, WORKER)
+    for name in MASTERS:
+        cluster.change(name, dead=True)
+    run = cluster.playbook(*RESET, "--extra-vars=reset_force=true").ok()
+    assert f"No API server has confirmed the ban of {WORKER}" in read_summary(run)
+
+    for name in MASTERS:
+        cluster.change(name, dead=False)
+    cluster.playbook("site", "--limit=masters").ok()
+    assert list_refusing(cluster, subjects) == MASTERS
