@@ -297,8 +297,12 @@ bench-joins: tested-binaries ## measure how long 200 simulated machines of a poo
 bench-throughput: integrated-binaries ## measure the traffic between two pods with and without the rules for pods; it needs root
 	@PYTHONPATH=collections python -m tests.bench.throughput $(ARGS)
 
+.PHONY: bench-bans
+bench-bans: integrated-binaries ## measure the latency of the API with and without the bans of 1,000 removed hosts
+	@PYTHONPATH=collections python -m tests.bench.bans $(ARGS)
+
 .PHONY: bench-waits
-bench-waits: integrated-binaries ## measure what membership changes of etcd and expulsions add to the waits that are required
+bench-waits: integrated-binaries ## measure what membership changes of etcd add to the waits that are required
 	@PYTHONPATH=collections python -m tests.bench.waits
 
 ##@ Development
