@@ -823,12 +823,15 @@ def test_daemon_set_counts_only_if_a_node_should_run_it(cluster, status):
     path = "/apis/apps/v1/namespaces/default/daemonsets"
     agent = workload("agent")
     del agent["spec"]["replicas"]
+    agent["spec"]["template"]["spec"] = {**SPEC, "nodeSelector": {"example.com/gpu": "yes"}}
     status.create(path, agent)
+    harness.wait_for(
+        lambda: cluster.api.get(f"{path}/agent")["status"].get("observedGeneration"), description="the controller"
+    )
     assert status("applications") == []
-    cluster.patch(f"{path}/agent/status", {"status": {"desiredNumberScheduled": 2}})
-    assert status("applications") == [
-        "warning: no pod of DaemonSet default/agent is ready: its controller has started none"
-    ]
+    cluster.patch(f"{path}/agent", {"spec": {"template": {"spec": {"nodeSelector": None}}}})
+    [found] = status.until(lambda found: bool(found), "applications")
+    assert found.startswith("warning: no pod of DaemonSet default/agent is ready: ")
 
 
 def test_applications_that_a_copy_holds_are_one_warning_with_the_release(cluster, status):
