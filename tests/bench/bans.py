@@ -23,6 +23,9 @@ REMOVED_AT = "2027-01-01T00:00:00Z"
 PATH = "/api/v1/namespaces/default/services/kubernetes"
 """One small object, so that the authorization is a large share of the time."""
 
+PERCENTILES = (5, 50)
+"""On a busy machine most requests wait for a processor, which hides a difference. The fastest ones do not."""
+
 
 def name_host(number: int) -> str:
     return f"worker-{number:04}"
@@ -38,8 +41,8 @@ def set_bans(cluster: harness.Cluster, hosts: int) -> float:
     return time.monotonic() - began
 
 
-def measure_in_turns(clients: Sequence[_client.Client], requests: int) -> list[float]:
-    """Return the median seconds of a request of each client."""
+def measure_in_turns(clients: Sequence[_client.Client], requests: int) -> list[list[float]]:
+    """Return the seconds of each request, for each client."""
     samples: list[list[float]] = [[] for _one in clients]
     for number in range(requests):
         turns = list(zip(clients, samples, strict=True))
@@ -47,17 +50,17 @@ def measure_in_turns(clients: Sequence[_client.Client], requests: int) -> list[f
             began = time.perf_counter()
             one.get_text(PATH)
             seconds.append(time.perf_counter() - began)
-    return [statistics.median(seconds) for seconds in samples]
+    return samples
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bans", type=int, default=1000)
-    parser.add_argument("--rounds", type=int, default=6)
-    parser.add_argument("--requests", type=int, default=1000)
+    parser.add_argument("--rounds", type=int, default=4)
+    parser.add_argument("--requests", type=int, default=500)
     options = parser.parse_args()
 
-    ratios = []
+    ratios: dict[int, list[float]] = {percentile: [] for percentile in PERCENTILES}
     with contextlib.ExitStack() as stack:
         folders = [Path(stack.enter_context(tempfile.TemporaryDirectory())) for _number in range(2)]
         clusters = [stack.enter_context(harness.start_cluster(folder)) for folder in folders]
@@ -65,15 +68,15 @@ def main() -> None:
             set_bans(clusters[0], 0)
             load_seconds = set_bans(clusters[1], options.bans)
             kubelets = [client(cluster, "system:node:stays", "system:nodes") for cluster in clusters]
-            without, with_bans = measure_in_turns(kubelets, options.requests)
-            ratios.append(with_bans / without)
-            print(
-                f"without bans {without * 1000:.2f} ms, with {options.bans} bans {with_bans * 1000:.2f} ms, "
-                f"ratio {ratios[-1]:.2f}, loaded in {load_seconds:.1f} s",
-                flush=True,
-            )
+            samples = measure_in_turns(kubelets, options.requests)
+            print(f"{options.bans} bans were loaded in {load_seconds:.1f} s", flush=True)
+            for percentile, found in ratios.items():
+                without, with_bans = (statistics.quantiles(seconds, n=100)[percentile - 1] for seconds in samples)
+                found.append(with_bans / without)
+                print(f"  p{percentile}: {without * 1000:.2f} ms without, {with_bans * 1000:.2f} ms with", flush=True)
             clusters.reverse()
-    print(f"median ratio {statistics.median(ratios):.2f}, from {min(ratios):.2f} to {max(ratios):.2f}")
+    for percentile, found in ratios.items():
+        print(f"p{percentile}: median ratio {statistics.median(found):.2f}, from {min(found):.2f} to {max(found):.2f}")
 
 
 if __name__ == "__main__":
