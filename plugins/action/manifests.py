@@ -114,7 +114,7 @@ def _hide_encrypted_files(result: dict[str, Any], objects: Iterable[Manifest]) -
     They are hidden only in this result, because most of them are ordinary words elsewhere.
     """
     texts: set[str] = set()
-    names = set()
+    names: set[str] = set()
     for manifest in objects:
         names.update(dataclasses.astuple(_manifests_plan.identify(manifest)))
         if manifest.is_encrypted:

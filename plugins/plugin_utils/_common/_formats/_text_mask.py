@@ -26,7 +26,7 @@ _KEY_LENGTH = 4
 
 def list_encodings(texts: Iterable[str]) -> set[str]:
     """Return the texts, their lines and the logins in their URLs in each encoding, unless they are short."""
-    values = set()
+    values: set[str] = set()
     for text in texts:
         parts = [text, *text.splitlines(), *_redaction.find_url_credentials(text)]
         values.update(part.strip() for part in parts)
