@@ -7,5 +7,5 @@ breaking_changes:
   - >-
     status - a known vulnerability that ``upgrade`` would fix is a warning, and no longer a note. Run ``upgrade`` to get ``HEALTHY`` again.
   - >-
-    Downloads - the first run takes the checksums of the default etcd, containerd, runc and Kubernetes 1.36 and 1.37 from upstream.
+    Downloads - the first run takes the checksums of the default etcd, containerd, runc and Kubernetes 1.36 from upstream.
     With a mirror, run ``pin`` before ``upgrade``. Add the new versions to a mirror, a directory or a bundle.
