@@ -120,7 +120,8 @@ class Run:
             self.variables["hostvars"][host.name]["host_observation"] = observation
 
     def _build_topology(self, names: list[str]) -> dict:
-        pools = {POOL: {"token_version": self.inventory.token_version}} if self.cluster.setup.pool else {}
+        pool = {"names": f"{POOL}-*", "token_version": self.inventory.token_version}
+        pools = {POOL: pool} if self.cluster.setup.pool else {}
         return {
             "run": RUN_ID,
             "name": "kubernetes",

@@ -43,6 +43,8 @@ TOPOLOGY: dict[str, Any] = {
     "api": {"port": 6443, "balanced": False, "virtual_address": ""},
     "fixed_settings": {"cluster_domain": "cluster.local"},
     "masters": ["m1"],
+    "nodes": ["m1", "w1"],
+    "pools": {},
     "versions": {"kubernetes": DEFAULT, "etcd": "3.7.3"},
 }
 
