@@ -106,6 +106,7 @@ def test_remove_starts_the_replacement_before_the_drain(cluster):
 @pytest.mark.long
 def test_master_takes_the_pods_of_the_last_workers(cluster):
     assert read_keys(cluster.host("m1").state["node"]) == ([], [CONTROL_PLANE])
+    cluster.groups["workers"]["m1"] = {}
     _run, nodes = run_until_drain(cluster, "remove", f"--extra-vars=remove_hosts={W1},{W2}")
     assert read_keys(nodes["m1"]) == ([], [])
 
