@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import json
+import shutil
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import LEGACY_DEFAULTS
 from tests.bench.played import update
 from tests.bench.played.cluster import MINORS, ROOT, Cluster
 
@@ -44,6 +46,11 @@ def test_cluster_without_a_record_gives_its_versions_to_a_new_worker_under_a_lim
     (former.inventory / RECORD).unlink()
     former.playbook("renew_certificates").ok()
     (former.inventory / "artifacts.lock.txt").unlink()
+    # No master reports CoreDNS, so it gets the default of the last format without a record.
+    images = former.folder / "programs/coredns"
+    shutil.copytree(
+        images / _component_table.versions(MINORS[0])["coredns"], images / LEGACY_DEFAULTS[MINORS[0]]["coredns"]
+    )
     [new] = former.add_workers(1)
     former.playbook("site", f"--limit={new}").ok()
     assert has(former, new, OLD)
