@@ -1,7 +1,8 @@
 ---
 # Upgrades a running cluster: ansible-playbook -i INVENTORY quorate.kubernetes.upgrade -e cluster_version=1.37.4
 # Packages that the inventory does not name get the defaults of the collection, if these are newer.
-# It has the same stages as site, but saves a snapshot first and drains the nodes. --check prints the order and everything that prevents the upgrade.
+# It has the same stages as site, but saves a snapshot first, and drains nodes whose pods cannot stay.
+# --check prints the order and everything that prevents the upgrade.
 # Usual variables: cluster_version, upgrade_trial, upgrade_only, upgrade_batch, cluster_window_end
 # Manual: docs/upgrades.md
 - name: Check the inventory and observe the hosts

@@ -352,7 +352,7 @@ class Planner:
         observations = self._collect_observations(plan.survey.hosts)
         try:
             if playbook.takes_out:
-                drain = _host_plans.is_drained(self._hostvars[playbook.takes_out], drain=playbook.drains)
+                drain = _host_plans.may_drain(self._hostvars[playbook.takes_out], drain=playbook.drains)
                 return _maintenance_plan.plan_take_out(plan, self._topology, observations, drain=drain)
             plan = _maintenance_plan.plan_bring_back(plan, self._topology, observations)
         except _maintenance_plan.MaintenanceError as error:

@@ -5,9 +5,10 @@
 
 from __future__ import annotations
 
+import dataclasses
 import shlex
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from ..module_utils._problem import show_hosts
@@ -145,11 +146,20 @@ def _suggest_after_postponing() -> str:
     return AFTER_APPROVED_WINDOW if plan.preview.is_approved else AFTER_WINDOW
 
 
+def _explain_drains(changes: Iterable[_journal.Change]) -> list[_journal.Change]:
+    """Give each drain the reason that the plan has for it."""
+    reasons = {name: host_plan.drain_reason for name, host_plan in _run_plan.load().changes.hosts.items()}
+    return [
+        dataclasses.replace(change, reason=reasons.get(change.host, "")) if change.action == "drain" else change
+        for change in changes
+    ]
+
+
 def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> _summary.Run:
     """Collect what the summary says from the journal, the plan and the arguments of the task."""
     topology = _cluster_topology.find_topology(task_vars)
     is_check = bool(task_vars["ansible_check_mode"])
-    changes = _journal.read_changes(phase=_journal.APPLY)
+    changes = _explain_drains(_journal.read_changes(phase=_journal.APPLY))
     changed_hosts = {change.host for change in changes}
     outdated = _describe_outdated_pods(topology, task_vars)
 

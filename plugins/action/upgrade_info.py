@@ -12,7 +12,8 @@ from ..module_utils._pools._model import POOL
 from ..plugin_utils._action import _api
 from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _cluster_topology, _observation
-from ..plugin_utils._plan._run import _host_plans, _run_plan, _upgrade_scope
+from ..plugin_utils._plan._rollout import _drain_reasons
+from ..plugin_utils._plan._run import _run_plan, _upgrade_scope
 from ..plugin_utils._settings._upstream import _apis
 from ..plugin_utils._settings._variables import _drain_settings
 
@@ -26,8 +27,8 @@ def _list_drained_nodes(task_vars: Mapping[str, Any], settings: _drain_settings.
     hostvars = task_vars["hostvars"]
     names = []
     for host, observation in _observation.get_for_hosts(survey.nodes, hostvars, run=topology["run"]).items():
-        is_restarted = _upgrade_scope.restarts_node(observation, topology) and host not in survey.rebuild_runtime
-        if is_restarted and _host_plans.is_drained(hostvars[host], drain=True):
+        setting = _drain_reasons.read_setting(hostvars[host], playbook_drains=True)
+        if host not in survey.rebuild_runtime and _upgrade_scope.expects_drain(observation, topology, setting=setting):
             names.append(topology["hosts"][host]["name"])
     if survey.pool_master and settings.drains_pools(playbook_drains=True):
         version = f"v{_upgrade_scope.get_target(topology)}"

@@ -328,6 +328,8 @@ class OptionalSections(TypedDict, total=False):
     network: Network  # only on request
     # Only on nodes. The key says what old pods still do until they are recreated. The value has their known names.
     outdated_pods: dict[str, list[str]]
+    # Why a restarted kubelet would kill each pod, by NAMESPACE/NAME. Only on nodes to which the API lists their pods.
+    rejected_pods: dict[str, str]
     apparmor_denies_signals: list[str]  # profiles of container runtimes; only if there are any
     overrides: dict[str, Overrides]  # by component; only if there are any
     # The journal line that shows it, for each container runtime with damaged data. Only if there is one.

@@ -100,7 +100,7 @@ options:
         type: str
   node:
     description:
-      - How the host reads its own Node object. It uses the client certificate of its kubelet.
+      - How the host reads its own Node object and its pods. It uses the client certificate of its kubelet.
       - Skipped without O(node.server), or if the host has no such certificate.
     type: dict
     default: {}
@@ -331,6 +331,10 @@ def _add_optional_sections(
 
 def _add_node_sections(observation: Report, params: dict[str, Any], *, components: Collection[str]) -> None:
     observation["outdated_pods"] = _outdated_pods.observe(params["runtime_versions"])
+    if node := observation["node"]:
+        rejected_pods = _kubernetes_observe.read_rejected_pods(node, params["node"]["server"])
+        if rejected_pods is not None:
+            observation["rejected_pods"] = rejected_pods
     if profiles := _apparmor.find_profiles_denying_signals():
         observation["apparmor_denies_signals"] = profiles
     if params["probe_shortages"]:

@@ -10,7 +10,7 @@ import os
 from typing import TYPE_CHECKING
 
 from .._host import _host, _http
-from . import _client, _object_record
+from . import _admission, _client, _object_record
 
 if TYPE_CHECKING:
     from .._host_observation import Node
@@ -52,6 +52,17 @@ def read_node(name: str | None = None, server: str | None = None) -> tuple[Node 
         },
         "status": {"conditions": status.get("conditions"), "nodeInfo": status.get("nodeInfo")},
     }, False
+
+
+def read_rejected_pods(node: Node, server: str) -> dict[str, str] | None:
+    """Return the pods of the host's Node that a restart of kubelet would kill. None if the API does not list them."""
+    try:
+        context = _http.create_tls_context(ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY)
+        client = _client.Client(server, context=context, timeout=_http.OBSERVATION_TIMEOUT, retry_seconds=0)
+        query = _client.select_by_field("spec.nodeName", node["metadata"]["name"])
+        return _admission.find_rejected_pods(node, _client.iterate_objects(client, _client.PODS.path(), query=query))
+    except (_host.HostError, _client.KubernetesError):
+        return None
 
 
 def read_object_digests(server: str | None) -> dict[str, str | None] | None:

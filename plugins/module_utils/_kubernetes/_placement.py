@@ -24,14 +24,14 @@ def accepts(node: KubernetesObject, pod: KubernetesObject) -> bool:
     spec = node.get("spec") or {}
     is_ready = _readiness.get_condition(node, "Ready").get("status") == "True"
     is_open = not spec.get("unschedulable") or tolerates_cordon(pod)
-    return is_ready and is_open and _tolerates_all(pod, spec.get("taints") or []) and _selects(pod, node)
+    return is_ready and is_open and tolerates_all(pod, spec.get("taints") or []) and selects(pod, node)
 
 
 def suits(node: KubernetesObject, pod: KubernetesObject) -> bool:
     """Return whether a node takes a pod once it is healthy and uncordoned."""
     taints = (node.get("spec") or {}).get("taints") or []
     lasting = [taint for taint in taints if not taint["key"].startswith(CONDITION_TAINTS)]
-    return _tolerates_all(pod, lasting) and _selects(pod, node)
+    return tolerates_all(pod, lasting) and selects(pod, node)
 
 
 def has_volume(node: KubernetesObject, volume: Optional[KubernetesObject]) -> bool:
@@ -41,7 +41,7 @@ def has_volume(node: KubernetesObject, volume: Optional[KubernetesObject]) -> bo
 
 
 def tolerates_cordon(pod: KubernetesObject) -> bool:
-    return _tolerates_all(pod, [CORDON])
+    return tolerates_all(pod, [CORDON])
 
 
 def bypasses_scheduler(workload: KubernetesObject) -> bool:
@@ -49,7 +49,7 @@ def bypasses_scheduler(workload: KubernetesObject) -> bool:
     return bool(workload["spec"].get("template", {}).get("spec", {}).get("nodeName"))
 
 
-def _selects(pod: KubernetesObject, node: KubernetesObject) -> bool:
+def selects(pod: KubernetesObject, node: KubernetesObject) -> bool:
     spec = pod["spec"]
     labels = node["metadata"].get("labels") or {}
     if any(labels.get(key) != value for key, value in (spec.get("nodeSelector") or {}).items()):
@@ -59,7 +59,7 @@ def _selects(pod: KubernetesObject, node: KubernetesObject) -> bool:
     return not selector or _volumes.matches_node(selector, node)
 
 
-def _tolerates_all(pod: KubernetesObject, taints: Iterable[KubernetesObject]) -> bool:
+def tolerates_all(pod: KubernetesObject, taints: Iterable[KubernetesObject]) -> bool:
     tolerations = pod["spec"].get("tolerations") or []
     binding = [taint for taint in taints if taint["effect"] != "PreferNoSchedule"]
     return all(any(_tolerates(toleration, taint) for toleration in tolerations) for taint in binding)

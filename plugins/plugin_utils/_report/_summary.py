@@ -247,7 +247,7 @@ def _split_into_items(change: Change, *, is_new: bool) -> Iterator[tuple[_Operat
     if change.action in ACTIONS:
         yield _Operation(change.action), ACTIONS[change.action]
     elif phrase := PHRASES.get((change.kind, change.name)):
-        yield _Operation(change.action), phrase.format(action=change.action.replace("_", " "))
+        yield _Operation(change.action, reason=change.reason), phrase.format(action=change.action.replace("_", " "))
     elif change.kind == TASK and change.host == CONTROL_NODE and 0 < len(change.details) <= SHOWN_NAMES:
         for detail in change.details:
             yield _Operation(detail), detail
@@ -264,7 +264,7 @@ def _merge_rare_reasons(hosts_by_item: _HostsByItem) -> _HostsByItem:
     most_common_first = sorted(hosts_by_item, key=lambda item: len(hosts_by_item[item]), reverse=True)
     variants: dict[tuple[_Operation, str], list[tuple[_Operation, str]]] = {}
     for operation, name in most_common_first:
-        if operation.kind:
+        if operation.kind or operation.reason:
             without_reason = dataclasses.replace(operation, reason="")
             variants.setdefault((without_reason, name), []).append((operation, name))
 
@@ -298,11 +298,11 @@ def _describe_operation(operation: _Operation, names: Sequence[str]) -> str:
         # Leaders restart last, so the order of the journal differs from run to run.
         names = sorted(names)
     listed = ", ".join(to_one_line(name) for name in names)
+    reason = f" ({to_one_line(operation.reason)})" if operation.reason else ""
     if not operation.kind:
-        return listed
+        return f"{listed}{reason}"
     action = to_one_line(operation.action.replace("_", " "))
     if operation.kind in LISTED:
-        reason = f" ({to_one_line(operation.reason)})" if operation.reason else ""
         return f"{action} {listed}{reason}"
     kind = NOUNS.get(operation.kind, operation.kind)
     if len(names) != 1:

@@ -1,6 +1,6 @@
 ---
-# Whether the playbooks upgrade and reboot drain nodes before they change them.
-upgrade_drain: true
+# Whether the playbooks upgrade and reboot drain nodes before they change them. By default reboot does, and upgrade if the pods cannot stay.
+upgrade_drain: null
 
 # Workers that are changed at the same time, after the first one: a number, or a percentage. The first worker by name decides for all.
 upgrade_batch: "{{ workers_batch | default(1) }}"

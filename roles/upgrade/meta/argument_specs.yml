@@ -15,8 +15,10 @@ argument_specs:
       upgrade_drain:
         description:
           - Whether the playbooks upgrade and reboot drain nodes before they change them.
+          - By default C(reboot) does. C(upgrade) does for a minor version of kubelet, a change of the container runtime, or a pod that a restarted
+            kubelet would kill.
+          - An empty value is refused.
         type: bool
-        default: true
       upgrade_batch:
         description:
           - Workers that are changed at the same time, after the first one. A number, or a percentage of the workers that change.

@@ -29,10 +29,10 @@ workers_system_slice_template: system-slice.conf.j2
 # Seconds to wait for each component to become ready.
 workers_ready_timeout: 120
 
-# Whether to drain a running node before it is changed, or to replace its outdated pods. In the playbooks upgrade and reboot, upgrade_drain decides it.
+# Whether to drain a running node before it is changed, or to replace its outdated pods. In the playbooks upgrade and reboot, upgrade_drain wins.
 # Seconds to wait until the node is drained.
 # Whether to evict pods with emptyDir volumes, whose data is lost, and pods without a controller.
-workers_drain: false
+workers_drain: null
 workers_drain_timeout: 300
 workers_drain_emptydir: true
 workers_drain_unmanaged: false

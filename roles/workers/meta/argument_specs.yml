@@ -85,11 +85,11 @@ argument_specs:
         default: 120
       workers_drain:
         description:
-          - Whether to drain a running node before it is changed. In the playbooks C(upgrade) and C(reboot), C(upgrade_drain) decides it.
+          - Whether to drain a running node before it is changed. In the playbooks C(upgrade) and C(reboot), C(upgrade_drain) wins.
+          - By default C(site) drains a node only if a restart of kubelet would kill one of its pods.
           - An empty value is refused.
           - If it is true, C(site) also drains the nodes whose pods are outdated, such as after a runc upgrade, and stops their remaining pods.
         type: bool
-        default: false
       workers_drain_timeout:
         description:
           - Seconds to wait until a node is drained. After that the node is uncordoned, and the run stops.

@@ -25,7 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._connections._m
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _member_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
-from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _node_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _admission, _node_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
 from tests import observations
 from tests.bench.played import connections, witness
@@ -116,6 +116,8 @@ class Host(Server):
             observation["probes"][UNCHECKED_FILE] = "filled"
         if "kubelet" in state["components"]:
             observation["outdated_pods"] = state.get("outdated_pods", {})
+        if observation["node"]:
+            observation["rejected_pods"] = _admission.find_rejected_pods(observation["node"], state.get("pods", []))
         if state.get("trusted_cas"):
             observation["trusted_cas"] = state["trusted_cas"]
         observation.update(self._observe_files())

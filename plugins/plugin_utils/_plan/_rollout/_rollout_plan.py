@@ -138,7 +138,8 @@ class HostPlan:
         control_plane: action for each component of the control plane.
         node: action for each component of the node.
         reboot: why the host has to reboot; empty if it does not have to.
-        drain: whether its settings ask to drain the node before a restart or reboot.
+        drain: whether the node is drained before a restart or reboot.
+        drain_reason: why, unless its settings or a reboot ask for it.
         replaces_runtime: whether the node removes a container runtime that it no longer uses.
         renumbers: why the pods of the node need new addresses; empty if they do not.
         options: action for each optional component of a host that only runs etcd.
@@ -159,6 +160,7 @@ class HostPlan:
     node: Mapping[str, str] = dataclasses.field(default_factory=dict)
     reboot: str = ""
     drain: bool = False
+    drain_reason: str = ""
     replaces_runtime: bool = False
     options: Mapping[str, str] = dataclasses.field(default_factory=dict)
     snapshot_timer: bool = False

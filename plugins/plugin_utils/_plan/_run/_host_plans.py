@@ -22,7 +22,8 @@ from ..._common._facts import _observation
 from ..._common._facts._cluster_topology import Host, Topology
 from ..._common._facts._node_object import build_node_object
 from ..._observe import _outdated_pods
-from .._rollout import _rollout_plan
+from ..._observe._preflight import _upgrade
+from .._rollout import _drain_reasons, _rollout_plan
 from .._rollout._rollout_plan import HostPlan
 from ._model import Survey
 
@@ -126,7 +127,7 @@ def _is_cordoned(node: Mapping[str, Any]) -> bool:
 def select_nodes_to_renew(hostvars: Mapping[str, Any], nodes: Mapping[str, Observation], *, drain: bool) -> list[str]:
     """Return the nodes that have outdated pods and may be drained."""
     outdated = [name for name, observation in nodes.items() if observation.get("outdated_pods")]
-    return [name for name in outdated if is_drained(hostvars[name], drain=drain)]
+    return [name for name in outdated if may_drain(hostvars[name], drain=drain)]
 
 
 def with_new_pods(plan: HostPlan, observation: Observation) -> HostPlan:
@@ -134,7 +135,7 @@ def with_new_pods(plan: HostPlan, observation: Observation) -> HostPlan:
 
     The plan stays as it is while kubelet or the container runtime is down, because evicted pods would not end.
     """
-    needed = {"kubelet", *_component_table.list_role_components("container_runtime")}
+    needed = {"kubelet", *_drain_reasons.RUNTIME_COMPONENTS}
     installed = needed.intersection(observation["components"])
     if any(plan.node.get(name) == START for name in installed):
         return plan
@@ -145,13 +146,34 @@ def with_new_pods(plan: HostPlan, observation: Observation) -> HostPlan:
 def with_drains(
     topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan], *, drain: bool
 ) -> dict[str, HostPlan]:
-    """Add to the plan of each interrupted node whether its settings ask for a drain."""
+    """Add to the plan of each interrupted node whether it is drained. C(drain) says whether the playbook drains."""
     nodes = set(topology["nodes"])
     updated = dict(plans)
     for name, plan in plans.items():
-        if name in nodes and plan.interrupts_node:
-            updated[name] = dataclasses.replace(plan, drain=is_drained(hostvars[name], drain=drain))
+        if name not in nodes or not plan.interrupts_node:
+            continue
+        variables = hostvars[name]
+        if plan.reboot or _drain_reasons.read_setting(variables, playbook_drains=drain) is not None:
+            updated[name] = dataclasses.replace(plan, drain=may_drain(variables, drain=drain))
+        else:
+            observation = _observation.get_for_host(variables, run=topology["run"])
+            reason = _explain_drain(plan, observation, topology, upgrades=drain)
+            updated[name] = dataclasses.replace(plan, drain=bool(reason), drain_reason=reason)
     return updated
+
+
+def _explain_drain(plan: HostPlan, observation: Observation, topology: Topology, *, upgrades: bool) -> str:
+    rejected_pods = observation.get("rejected_pods") if plan.node.get("kubelet") == RESTART else {}
+    if not upgrades:
+        return _drain_reasons.explain_restart(rejected_pods)
+    restarts_runtime = any(plan.node.get(name) == RESTART for name in _drain_reasons.RUNTIME_COMPONENTS)
+    return _drain_reasons.explain_upgrade(
+        kubelet=_upgrade.read_running_versions(observation).get("kubelet", ""),
+        wanted=topology["versions"]["kubernetes"],
+        changes_runtime=restarts_runtime or plan.replaces_runtime,
+        has_outdated_pods=bool(plan.outdated_pods),
+        rejected_pods=rejected_pods,
+    )
 
 
 def add_canaries(
@@ -184,16 +206,15 @@ def choose_canary(topology: Topology, hostvars: Mapping[str, Any], plans: Mappin
     return []
 
 
-def is_drained(variables: Mapping[str, Any], *, drain: bool) -> bool:
-    """Whether the settings of a node ask to drain it before it is restarted.
+def may_drain(variables: Mapping[str, Any], *, drain: bool) -> bool:
+    """Whether the settings of a node let a run drain it, to reboot it or to replace its pods.
 
     Args:
         variables: variables of its host.
         drain: whether the playbook drains nodes. C(upgrade_drain) of a host can turn that off.
     """
-    if drain:
-        return boolean(variables.get("upgrade_drain", True))
-    return boolean(variables.get("workers_drain", False))
+    setting = _drain_reasons.read_setting(variables, playbook_drains=drain)
+    return drain if setting is None else setting
 
 
 def order_steps(

@@ -85,7 +85,8 @@ def list_host_changes(host: str, plan: HostPlan) -> list[Change]:
         if action not in (UNCHANGED, "start", "restart"):
             changes.append(Change(host, "member", name, action))
     if plan.drained_for_restart:
-        changes.append(Change(host, "node", "pods", "drain"))
+        details = [plan.drain_reason] if plan.drain_reason else []
+        changes.append(Change(host, "node", "pods", "drain", details=details))
     if plan.ends_pods:
         changes.append(Change(host, "node", "pods", "end_pods"))
     if plan.rebuilds_runtime:

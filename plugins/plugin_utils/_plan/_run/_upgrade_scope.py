@@ -10,12 +10,14 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Mapping
+from typing import Optional
 
 from ....module_utils import _version
 from ....module_utils._host_observation import Observation
 from ..._common._facts._cluster_topology import Topology
 from ..._observe._preflight import _upgrade, _version_changes
 from ..._settings._versions import _trial
+from .._rollout import _drain_reasons
 from ._model import Plan, Survey
 
 
@@ -49,13 +51,25 @@ def add_upgraded_hosts(survey: Survey, topology: Topology, observations: Mapping
     return dataclasses.replace(survey, to_upgrade=hosts, masters_to_upgrade=masters)
 
 
-def restarts_node(observation: Observation, topology: Topology) -> bool:
-    """Return whether a running node gets another version of one of its components."""
+def expects_drain(observation: Observation, topology: Topology, *, setting: Optional[bool]) -> bool:
+    """Predict from the versions whether an upgrade drains a node. The run compares its components only later."""
     running = _upgrade.read_running_versions(observation)
     versions = {name: running[name] for name in _upgrade.NODE_COMPONENTS if name in running}
     is_running = all(observation["components"][name]["unit"].get("active") == "active" for name in versions)
     wanted = {**topology["versions"], "kubernetes": str(get_target(topology))}
-    return is_running and _upgrade.has_other_version(versions, wanted)
+    if not is_running or not _upgrade.has_other_version(versions, wanted):
+        return False
+    if setting is not None:
+        return setting
+    runtime = {name: versions[name] for name in _drain_reasons.RUNTIME_COMPONENTS if name in versions}
+    reason = _drain_reasons.explain_upgrade(
+        kubelet=versions.get("kubelet", ""),
+        wanted=wanted["kubernetes"],
+        changes_runtime=_upgrade.has_other_version(runtime, wanted),
+        has_outdated_pods=bool(observation.get("outdated_pods")),
+        rejected_pods=observation.get("rejected_pods"),
+    )
+    return bool(reason)
 
 
 def list_hosts_that_keep_versions(plan: Plan, topology: Topology, observations: Mapping[str, Observation]) -> list[str]:

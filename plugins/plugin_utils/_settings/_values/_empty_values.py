@@ -32,6 +32,7 @@ REFUSED = (
     "remove_drain_emptydir",
     "rotate_only",
     "rotate_until",
+    "upgrade_drain",
     "upgrade_only",
     "workers_drain",
     "workers_drain_emptydir",

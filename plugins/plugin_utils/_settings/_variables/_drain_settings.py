@@ -20,8 +20,8 @@ from ..._common._facts import _cluster_topology
 from . import _expressions, _pool_settings
 
 CAUTION: Mapping[str, Callable[[Any], int]] = {
-    "upgrade_drain": bool,
-    "workers_drain": bool,
+    "upgrade_drain": (False, None, True).index,
+    "workers_drain": (False, None, True).index,
     "workers_drain_timeout": int,
     "workers_drain_emptydir": operator.not_,
     "workers_drain_unmanaged": operator.not_,
@@ -113,7 +113,8 @@ class DrainSettings:
 
     def drains_pools(self, *, playbook_drains: bool) -> bool:
         """Return whether the nodes of pools are drained before their update."""
-        return bool(self._read_for_pool(NO_POOL, "upgrade_drain" if playbook_drains else "workers_drain"))
+        setting = self._read_for_pool(NO_POOL, "upgrade_drain" if playbook_drains else "workers_drain")
+        return playbook_drains if setting is None else bool(setting)
 
     def _read_for_pool(self, pool: str, name: str) -> Any:
         if (pool, name) not in self._pool_values:

@@ -12,7 +12,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._facts 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _host_plans, _steps
 
-TOPOLOGY: dict[str, Any] = {"run": "7", "masters": ["m1"], "etcd": ["m1", "e1"]}
+TOPOLOGY: dict[str, Any] = {"run": "7", "masters": ["m1"], "etcd": ["m1", "e1"], "versions": {"kubernetes": "1.37.4"}}
 NODE = {"actions": {"kubelet": "restart"}}
 
 
@@ -84,7 +84,7 @@ def test_reboots_come_from_the_registered_plans() -> None:
     ],
 )
 def test_drained(variables: dict[str, Any], drain: bool, drained: bool) -> None:
-    assert _host_plans.is_drained(variables, drain=drain) is drained
+    assert _host_plans.may_drain(variables, drain=drain) is drained
 
 
 @pytest.mark.parametrize(
@@ -107,6 +107,43 @@ def test_a_new_runtime_drains_the_node(runtime: str, actions: dict[str, str], re
         {"w1": host("w1", workers_plan={"actions": actions}, upgrade_drain=False)}, runtime=runtime, drain=True
     )
     assert (step.drained, step.replaces_runtime) == (replaces, replaces)
+
+
+UNFIT = {"shop/web": "no longer matches the labels of its node"}
+KILLS = "a restarted kubelet would kill the pod shop/web, which no longer matches the labels of its node"
+
+
+@pytest.mark.parametrize(
+    ("case", "drained", "reason"),
+    [
+        pytest.param({}, False, "", id="patch"),
+        pytest.param({"kubelet": "1.37.9"}, False, "", id="back to an earlier patch"),
+        pytest.param({"restarts": ["flanneld"], "rejected": UNFIT}, False, "", id="kubelet keeps running"),
+        pytest.param({"kubelet": "1.36.8"}, True, "kubelet gets another minor version", id="minor"),
+        pytest.param({"kubelet": ""}, True, "the version of its kubelet is not known", id="unknown version"),
+        pytest.param({"restarts": ["containerd", "kubelet"]}, True, "its container runtime changes", id="runtime"),
+        pytest.param({"rejected": UNFIT}, True, KILLS, id="pod does not match"),
+        pytest.param({"rejected": None}, True, "its pods could not be checked", id="pods unknown"),
+        pytest.param({"set": {"upgrade_drain": True}}, True, "", id="upgrade_drain"),
+        pytest.param({"set": {"workers_drain": True}}, True, "", id="workers_drain"),
+        pytest.param({"set": {"workers_drain": True, "upgrade_drain": False}}, False, "", id="upgrade_drain wins"),
+        pytest.param({"set": {"upgrade_drain": False}, "rejected": UNFIT}, False, "", id="no drain at any price"),
+        pytest.param({"site": True, "restarts": ["containerd", "kubelet"]}, False, "", id="site"),
+        pytest.param({"site": True, "rejected": UNFIT}, True, KILLS, id="site would kill a pod"),
+        pytest.param({"site": True, "rejected": None}, False, "", id="site repairs the API"),
+        pytest.param({"site": True, "rejected": UNFIT, "set": {"workers_drain": False}}, False, "", id="site must not"),
+    ],
+)
+def test_a_restart_drains_only_if_pods_cannot_stay(case: dict[str, Any], drained: bool, reason: str) -> None:
+    variables = host("w1", **case.get("set", {}))
+    observation = variables["ansible_facts"]["host_observation"]
+    observation["components"]["kubelet"]["unit"]["program"] = f"/opt/kubernetes/{case.get('kubelet', '1.37.3')}/kubelet"
+    if (rejected := case.get("rejected", {})) is not None:
+        observation["rejected_pods"] = rejected
+    plans = {"w1": _rollout_plan.HostPlan(node=dict.fromkeys(case.get("restarts", ["kubelet"]), "restart"))}
+    topology: Any = {**TOPOLOGY, "nodes": ["w1"]}
+    plan = _host_plans.with_drains(topology, {"w1": variables}, plans, drain=not case.get("site"))["w1"]
+    assert (plan.drained_for_restart, plan.drain_reason) == (drained, reason)
 
 
 def test_only_nodes_are_drained() -> None:
