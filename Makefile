@@ -274,7 +274,7 @@ bench-growth: venv ## time playbooks with ten times the objects, bytes, history 
 	@python -m tests.bench.growth --inventory "$(INVENTORY)" $(ARGS)
 
 .PHONY: bench-kubeadm
-bench-kubeadm: binaries upgrade-binaries ## build and upgrade the same hosts with kubeadm and with the collection: ARGS="--pairs 3"; it replaces hosts of the lab
+bench-kubeadm: binaries upgrade-binaries ## compare a build, a patch release and a minor upgrade with kubeadm: ARGS="--workers 10"; it needs root, and replaces hosts of the lab
 	@PYTHONPATH=collections python -m tests.bench.kubeadm $(ARGS)
 
 .PHONY: bench-power

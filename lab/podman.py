@@ -263,7 +263,7 @@ class Lab:
         if done.returncode != 0:
             raise LabError(
                 f"{source.name} cannot reach {target.name} ({last_lines(done.stderr, 1)}), so this machine does not forward their packets. "
-                f"Look for a chain with 'hook forward' in 'sudo nft list ruleset', and accept what comes from {_get_bridge(source.network)}"
+                f"Look for a chain with 'hook forward' in 'sudo nft list ruleset', and accept what comes from {get_bridge(source.network)}"
             )
 
     def _start_or_replace(self, todo: Plan, *, inventory: Path, images: Mapping[str, str]) -> None:
@@ -337,10 +337,10 @@ def _ensure_network(name: str, subnet: str) -> None:
             raise LabError(
                 f"{error}\nIf this machine uses {subnet} already, give the hosts other addresses: see 'A topology of your own' in lab/README.md"
             ) from error
-    firewall.allow(network=name, bridge=_get_bridge(name))
+    firewall.allow(network=name, bridge=get_bridge(name))
 
 
-def _get_bridge(network: str) -> str:
+def get_bridge(network: str) -> str:
     return podman("network", "inspect", "--format", "{{.NetworkInterface}}", network).strip()
 
 

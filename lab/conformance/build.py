@@ -51,15 +51,15 @@ class Build:
 
         return self.cached(Path(package).name, inputs=package, make=make)
 
-    def kubeadm(self) -> Path:
-        """Unlike the other programs, it has to know its version."""
-        linker = recipe("kubernetes", self.version).linker
+    def command(self, name: str, *, version: str) -> Path:
+        """A program in the folder cmd of Kubernetes. It reports this version, whichever its sources have."""
+        linker = recipe("kubernetes", version).linker
 
         def make(target: Path) -> None:
             self._copy_modules(target.parent)
-            self._go(["build"], package="k8s.io/kubernetes/cmd/kubeadm", target=target, linker=linker)
+            self._go(["build"], package=f"k8s.io/kubernetes/cmd/{name}", target=target, linker=linker)
 
-        return self.cached("kubeadm", inputs=linker, make=make)
+        return self.cached(name, inputs=linker, make=make)
 
     def module(self, module: str, version: str) -> Path:
         """The program in the root directory of any module."""

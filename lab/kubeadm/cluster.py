@@ -33,7 +33,7 @@ WORKLOADS = (
 )
 
 
-def of_inventory(path: Path, cache: Cache) -> Cluster:
+def of_inventory(path: Path, cache: Cache, *, launcher: Sequence[str] = (), server: str = "") -> Cluster:
     """The cluster on the hosts of an inventory. Refuses all hosts but running ones of the lab."""
     hosts = settings.layout(inventory.listing_of(path))
     running = {container.host for container in podman.existing() if container.managed and container.running}
@@ -41,15 +41,22 @@ def of_inventory(path: Path, cache: Cache) -> Cluster:
         raise LabError(
             f"the lab does not run {', '.join(missing)}; run 'python3 -m lab hosts --inventory {path}' first"
         )
-    return Cluster(hosts, cache)
+    return Cluster(hosts, cache, launcher=launcher, server=server)
 
 
 class Cluster:
-    """A cluster of kubeadm, with stacked etcd and an external load balancer."""
+    """A cluster of kubeadm, with stacked etcd and an external load balancer.
 
-    def __init__(self, hosts: settings.Layout, cache: Cache) -> None:
+    Args:
+        launcher: a command that starts ssh, such as in another network namespace.
+        server: the URL from which hosts download the files of the cache. Without one, they get them over SSH.
+    """
+
+    def __init__(self, hosts: settings.Layout, cache: Cache, *, launcher: Sequence[str], server: str) -> None:
         self.hosts = hosts
         self._cache = cache
+        self._launcher = launcher
+        self._server = server
         self._first = hosts.masters[0]
 
     def build(self, software: Software) -> None:
@@ -82,7 +89,7 @@ class Cluster:
         self._wait_until_ready()
 
     def upgrade(self, software: Software) -> None:
-        """Upgrade Kubernetes, etcd and CoreDNS: one node at a time, masters first, each with a drain."""
+        """Upgrade Kubernetes, etcd and CoreDNS: the masters one at a time, then the workers in batches. Each node is drained."""
 
         def deliver(host: Host) -> None:
             self._install(host, [software.packages["kubeadm"]])
@@ -90,22 +97,24 @@ class Cluster:
 
         podman.parallel(deliver, self.hosts.nodes)
         stored = ("--namespace=kube-system", "configmap/kubeadm-config")
-        config = yaml.safe_load(self._kubectl("get", *stored, "--output=jsonpath={.data.ClusterConfiguration}"))
-        patch = {"data": {"ClusterConfiguration": yaml.safe_dump(settings.with_image_tags(config, software.versions))}}
+        before = yaml.safe_load(self._kubectl("get", *stored, "--output=jsonpath={.data.ClusterConfiguration}"))
+        after = settings.with_image_tags(before, software.versions)
+        patch = {"data": {"ClusterConfiguration": yaml.safe_dump(after)}}
         self._kubectl("patch", *stored, f"--patch={json.dumps(patch)}")
+        config = settings.upgrade(software.versions, etcd=after["etcd"] != before["etcd"])
         upgraded = f"--for=jsonpath={{.status.nodeInfo.kubeletVersion}}=v{software.versions['kubernetes']}"
-        for host in self.hosts.nodes:
-            self._kubeadm(
-                host,
-                "upgrade apply --yes" if host == self._first else "upgrade node",
-                settings.upgrade(software.versions),
-            )
+
+        def upgrade_node(host: Host) -> None:
+            self._kubeadm(host, "upgrade apply --yes" if host == self._first else "upgrade node", config)
             self._kubectl("drain", host.name, "--ignore-daemonsets", WAIT)
             self._install(host, [software.packages["kubelet"], software.packages["kubectl"]])
             self._run(host, "systemctl restart kubelet")
             for condition in (upgraded, "--for=condition=Ready"):
                 self._kubectl("wait", f"node/{host.name}", condition, WAIT)
             self._kubectl("uncordon", host.name)
+
+        for batch in self.hosts.batches:
+            podman.parallel(upgrade_node, batch)
         coredns = settings.image_names(software.versions)["coredns"]
         self._kubectl("set", "image", "--namespace=kube-system", "deployment/coredns", f"coredns={coredns}")
         self._wait_until_ready()
@@ -131,11 +140,8 @@ class Cluster:
 
     def _install(self, host: Host, packages: Iterable[Path]) -> None:
         for package in packages:
-            self._run(host, f"mkdir -p /tmp/packages; cat >/tmp/packages/{package.name}", stdin=package)
-        self._run(
-            host,
-            "dpkg --install --force-hold /tmp/packages/*; rm -r /tmp/packages; apt-mark hold kubelet kubeadm kubectl",
-        )
+            self._pipe(host, package, f"cat >/tmp/{package.name}")
+        self._run(host, "dpkg --install --force-hold /tmp/*.deb; rm /tmp/*.deb; apt-mark hold kubelet kubeadm kubectl")
 
     def _import_images(self, host: Host, software: Software) -> None:
         present, names = (
@@ -147,7 +153,15 @@ class Cluster:
             **(software.master_images if host in self.hosts.masters else {}),
         }.items():
             if names[name] not in present:
-                self._run(host, "ctr --namespace=k8s.io images import --local -", stdin=archive)
+                self._pipe(host, archive, "ctr --namespace=k8s.io images import --local -")
+
+    def _pipe(self, host: Host, file: Path, command: str) -> None:
+        """Run a command with a file of the cache as its input."""
+        if self._server:
+            url = f"{self._server}/{file.relative_to(self._cache.root)}"
+            self._run(host, f"set -o pipefail; curl --fail --silent --show-error {url} | {command}")
+        else:
+            self._run(host, command, stdin=file)
 
     def _wait_until_ready(self) -> None:
         self._kubectl("wait", "--for=condition=Ready", *(f"node/{host.name}" for host in self.hosts.nodes), WAIT)
@@ -167,7 +181,7 @@ class Cluster:
 
     def _run(self, host: Host, script: str, *, stdin: Path | str = "") -> str:
         shared = ("ControlMaster=auto", "ControlPersist=60s", f"ControlPath={self._cache.sockets}/%r@%h")
-        command = [*ssh_command(host, self._cache.key, *shared), f"set -e; {script}"]
+        command = [*self._launcher, *ssh_command(host, self._cache.key, *shared), f"set -e; {script}"]
         try:
             if isinstance(stdin, Path):
                 with stdin.open("rb") as file:

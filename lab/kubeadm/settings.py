@@ -66,6 +66,13 @@ class Layout:
         return (*self.masters, *self.workers)
 
     @property
+    def batches(self) -> list[tuple[Host, ...]]:
+        """The nodes that an upgrade takes together: each master alone, then a fifth of the workers, as in Kubespray."""
+        size = max(1, len(self.workers) // 5)
+        workers = [self.workers[start : start + size] for start in range(0, len(self.workers), size)]
+        return [*((master,) for master in self.masters), *workers]
+
+    @property
     def endpoint(self) -> str:
         return f"{self.balancer.address}:{PORT}"
 
@@ -206,11 +213,16 @@ def join(hosts: Layout, host: Host, *, init_output: str) -> str:
     return yaml.safe_dump(config)
 
 
-def upgrade(versions: Mapping[str, str]) -> str:
-    """kubeadm cannot upgrade a CoreDNS that is newer than its own default, as that of the lab is."""
+def upgrade(versions: Mapping[str, str], *, etcd: bool) -> str:
+    """kubeadm cannot upgrade a CoreDNS that is newer than its own default, as that of the lab is.
+
+    Args:
+        etcd: whether etcd gets another version. An upgrade drops the flags of `etcd_patch`, so it would restart etcd in any case.
+    """
 
     def options() -> dict[str, Any]:
-        return {**_offline("CoreDNSUnsupportedPlugins", "CoreDNSMigration"), "skipPhases": ["addon/coredns"]}
+        checks = _offline("CoreDNSUnsupportedPlugins", "CoreDNSMigration")
+        return {**checks, "skipPhases": ["addon/coredns"], "etcdUpgrade": etcd}
 
     first = {**options(), "kubernetesVersion": f"v{versions['kubernetes']}"}
     return yaml.safe_dump({"apiVersion": API, "kind": "UpgradeConfiguration", "apply": first, "node": options()})

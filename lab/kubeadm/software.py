@@ -17,6 +17,7 @@ from ..conformance.build import Build
 from ..conformance.images import artifact, debian
 from ..paths import Cache
 from ..process import run
+from ..programs import files
 from ..versions import packages_to_build
 from . import packages, settings
 
@@ -39,20 +40,31 @@ class Software:
     master_images: Mapping[str, Path]
 
 
-def ensure(cache: Cache, kubernetes: str) -> Software:
-    """Build the files that the cache lacks."""
-    build, architecture = Build(cache, kubernetes), platform.architecture()
+def find_programs(build: Build, package: str, *, kubernetes: str) -> Path:
+    """The folder with the programs of a package. For another patch release than that of the build, its sources are linked again."""
+    if package != "kubernetes" or kubernetes == build.version:
+        return artifact(build, package)
+    (folder,) = {build.command(name, version=kubernetes).parent for name in files(package, kubernetes)}
+    return folder
+
+
+def ensure(cache: Cache, kubernetes: str, *, sources: str = "") -> Software:
+    """Build the files that the cache lacks.
+
+    Args:
+        sources: another patch release, whose sources stand in for those of this one.
+    """
+    build, architecture = Build(cache, sources or kubernetes), platform.architecture()
+    kubeadm = build.command("kubeadm", version=kubernetes)
     versions = dict(packages_to_build({"kubernetes": [kubernetes]}))
     # kubeadm has no setting for the version of this image.
-    listed = run(
-        [str(build.kubeadm()), "config", "images", "list", f"--kubernetes-version=v{kubernetes}"], timeout=120
-    ).stdout
+    listed = run([str(kubeadm), "config", "images", "list", f"--kubernetes-version=v{kubernetes}"], timeout=120).stdout
     versions["pause"] = next(name.partition(":")[2] for name in listed.split() if "/pause:" in name)
     Builder(cache, find_downloads=lambda _missing: {}).ensure(
         [("pause", versions["pause"])], architectures=[architecture]
     )
 
-    folder_of, names = functools.partial(artifact, build), settings.image_names(versions)
+    folder_of, names = functools.partial(find_programs, build, kubernetes=kubernetes), settings.image_names(versions)
     tools = debian(build, "netfilter", packages=("iptables", "nftables"), links=IPTABLES)
     client = {"usr/local/bin/etcdctl": folder_of("etcd") / "etcdctl"}
     etcdctl = build.cached("etcdctl.tar", inputs=repr(client), make=lambda target: layers.write_files(target, client))
@@ -64,8 +76,7 @@ def ensure(cache: Cache, kubernetes: str) -> Software:
     return Software(
         versions=versions,
         packages={
-            one.name: _package(build, one)
-            for one in packages.describe(versions, folder_of=folder_of, kubeadm=build.kubeadm())
+            one.name: _package(build, one) for one in packages.describe(versions, folder_of=folder_of, kubeadm=kubeadm)
         },
         node_images={
             "pause": cache.artifact(package="pause", version=versions["pause"], architecture=architecture)

@@ -33,9 +33,6 @@ def traffic(clients: Mapping[str, Api], *, service: str, source: str) -> Iterato
         source: the address of the node that asks DNS and the Service.
     """
     api, *_others = clients.values()
-    address = api.get(f"/api/v1/namespaces/default/services/{service}")["spec"]["clusterIP"]
-    script = (SCRIPTS / "traffic.py").read_text(encoding="utf-8")
-    command = shlex.join(["python3", "-c", script, dns_address(api), f"{service}.default.svc.cluster.local", address])
     probes = {
         name: ProbeProcess(api=client, name=name, reads=1, writes=2, retry_seconds=30)
         for name, client in clients.items()
@@ -44,11 +41,7 @@ def traffic(clients: Mapping[str, Api], *, service: str, source: str) -> Iterato
     with contextlib.ExitStack() as stack:
         for probe in probes.values():
             podman.give_priority_of_hosts(stack.enter_context(probe).pid)
-        on_host = stack.enter_context(
-            subprocess.Popen([*ssh_command(source), command], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        )
-        assert on_host.stdout
-        assert on_host.stdout.readline(), f"the clients on {source} did not start"
+        on_host = stack.enter_context(service_traffic(api, service=service, source=source))
         _wait_for_writes(probes)
         yield results
         # The search for lost writes has one attempt, so the load balancer has to know by then which servers the block has left broken.
@@ -59,7 +52,7 @@ def traffic(clients: Mapping[str, Api], *, service: str, source: str) -> Iterato
         )
         # A gap counts only when it has ended.
         _wait_for_writes(probes)
-        results |= json.loads(on_host.communicate(b"\n")[0])
+    results |= on_host
     for name, probe in probes.items():
         found = probe.result
         results[f"API with the {name}"] = {
@@ -69,6 +62,20 @@ def traffic(clients: Mapping[str, Api], *, service: str, source: str) -> Iterato
             "abandoned": found.failed,
             "lost": found.lost,
         }
+
+
+@contextlib.contextmanager
+def service_traffic(api: Api, *, service: str, source: str) -> Iterator[Results]:
+    """The part of `traffic` that runs on the node: the clients DNS and Service."""
+    address = api.get(f"/api/v1/namespaces/default/services/{service}")["spec"]["clusterIP"]
+    script = (SCRIPTS / "traffic.py").read_text(encoding="utf-8")
+    command = shlex.join(["python3", "-c", script, dns_address(api), f"{service}.default.svc.cluster.local", address])
+    results: Results = {}
+    with subprocess.Popen([*ssh_command(source), command], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as on_host:
+        assert on_host.stdout
+        assert on_host.stdout.readline(), f"the clients on {source} did not start"
+        yield results
+        results |= json.loads(on_host.communicate(b"\n")[0])
 
 
 def _wait_for_writes(probes: Mapping[str, ProbeProcess]) -> None:

@@ -6,6 +6,7 @@ from the collection, so that a wrong address or path in the collection fails.
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import io
 import json
@@ -90,8 +91,11 @@ class Upstream(Web):
         ]
         return key
 
-    def publish(self, programs: Programs, *, versions: Mapping[str, str], architecture: str) -> None:
-        """Publish what a cluster with containerd needs."""
+    def publish(
+        self, programs: Programs, *, versions: Mapping[str, str], architecture: str, compression: int = 0
+    ) -> None:
+        """Publish what a cluster with containerd needs. `compression` is the level of gzip for archives."""
+        pack = functools.partial(archive, compression=compression)
 
         def files(package: str, *names: str, prefix: str = "") -> dict[str, bytes]:
             return {prefix + name: programs(package, name) for name in names}
@@ -115,14 +119,14 @@ class Upstream(Web):
 
         name = f"etcd-v{versions['etcd']}-linux-{architecture}"
         members = {f"{name}/README.md": b"etcd", **files("etcd", "etcd", "etcdctl", "etcdutl", prefix=f"{name}/")}
-        release("etcd", "etcd-io/etcd", f"{name}.tar.gz", archive(members), checksums="SHA256SUMS")
+        release("etcd", "etcd-io/etcd", f"{name}.tar.gz", pack(members), checksums="SHA256SUMS")
 
         name = f"containerd-{versions['containerd']}-linux-{architecture}.tar.gz"
         members = {
             **files("containerd", "containerd", "containerd-shim-runc-v2", "ctr", prefix="bin/"),
             "bin/containerd-stress": b"unused",
         }
-        release("containerd", "containerd/containerd", name, archive(members), checksums=f"{name}.sha256sum")
+        release("containerd", "containerd/containerd", name, pack(members), checksums=f"{name}.sha256sum")
 
         release(
             "runc", "opencontainers/runc", f"runc.{architecture}", programs("runc", "runc"), checksums="runc.sha256sum"
@@ -133,14 +137,14 @@ class Upstream(Web):
             "./LICENSE": b"text",
             **files("cni_plugins", "bridge", "firewall", "host-local", "loopback", "portmap", prefix="./"),
         }
-        release("cni_plugins", "containernetworking/plugins", name, archive(members), checksums=f"{name}.sha256")
+        release("cni_plugins", "containernetworking/plugins", name, pack(members), checksums=f"{name}.sha256")
 
         name = f"crictl-v{versions['cri_tools']}-linux-{architecture}.tar.gz"
         release(
             "cri_tools",
             "kubernetes-sigs/cri-tools",
             name,
-            archive(files("cri_tools", "crictl")),
+            pack(files("cri_tools", "crictl")),
             checksums=f"{name}.sha256",
         )
 
@@ -149,7 +153,7 @@ class Upstream(Web):
             "flannel",
             "flannel-io/flannel",
             f"flannel-v{versions['flannel']}-linux-{architecture}.tar.gz",
-            archive(members),
+            pack(members),
         )
         release("flannel_cni", "flannel-io/cni-plugin", f"flannel-{architecture}", programs("flannel_cni", "flannel"))
 
@@ -173,10 +177,10 @@ def sha256(content: bytes) -> str:
     return hashlib.sha256(content).hexdigest()
 
 
-def archive(members: Mapping[str, bytes]) -> bytes:
-    """A tar.gz. It is not made smaller, to save time."""
+def archive(members: Mapping[str, bytes], *, compression: int = 0) -> bytes:
+    """A tar.gz. By default it is not made smaller, to save time."""
     stream = io.BytesIO()
-    with tarfile.open(fileobj=stream, mode="w:gz", compresslevel=0) as content:
+    with tarfile.open(fileobj=stream, mode="w:gz", compresslevel=compression) as content:
         for name, data in members.items():
             member = tarfile.TarInfo(name)
             member.size, member.mode = len(data), 0o755

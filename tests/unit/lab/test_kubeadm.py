@@ -64,13 +64,22 @@ def test_endpoint_is_a_balancer_of_all_masters():
 def test_kubeadm_gets_exact_versions_and_pulls_nothing():
     first, whole, *_others = yaml.safe_load_all(settings.init(HOSTS, PREVIOUS))
     upgrade, join = map(
-        yaml.safe_load, (settings.upgrade(NEWEST), settings.join(HOSTS, HOSTS.workers[0], init_output=PRINTED))
+        yaml.safe_load,
+        (settings.upgrade(NEWEST, etcd=True), settings.join(HOSTS, HOSTS.workers[0], init_output=PRINTED)),
     )
     assert [one["kubernetesVersion"] for one in (whole, upgrade["apply"])] == [
         f"v{one['kubernetes']}" for one in (PREVIOUS, NEWEST)
     ]
     pulling = (first["nodeRegistration"], join["nodeRegistration"], upgrade["apply"], upgrade["node"])
     assert {one["imagePullPolicy"] for one in pulling} == {"Never"}
+
+
+@pytest.mark.parametrize(("workers", "sizes"), [(0, []), (2, [1, 1]), (10, [2] * 5), (11, [2, 2, 2, 2, 2, 1])])
+def test_upgrade_takes_each_master_alone_and_then_a_fifth_of_the_workers(workers, sizes):
+    names = " ".join(f"w{number}" for number in range(workers))
+    hosts = settings.layout(listing(masters="m1 m2", workers=names, balancer="lb"))
+    assert [len(batch) for batch in hosts.batches] == [1, 1, *sizes]
+    assert sum(hosts.batches, ()) == hosts.nodes
 
 
 def test_new_tags_keep_the_data_directory():
