@@ -3,11 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Action plugin of the module artifacts.
 
-It finds, verifies and compresses the files, and sends those that a host lacks.
+It decides the digest of each file, lets the host download what it lacks, and sends the rest.
 """
 
 from __future__ import annotations
 
+import dataclasses
 import os
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -23,10 +24,23 @@ from ..plugin_utils._action import _arguments, _host_action
 from ..plugin_utils._common._facts import _observation
 from ..plugin_utils._common._run_files import _journal
 from ..plugin_utils._define import _binaries
+from ..plugin_utils._define._artifacts import _delivery
 from ..plugin_utils._define._artifacts._sources import ArtifactResolver, UnresolvedArtifactsError
 from ..plugin_utils._plan._run import _preview
 
 MODULE = "quorate.kubernetes.artifacts"
+
+
+@dataclasses.dataclass(frozen=True)
+class _Installation:
+    """What all calls of the module for one host have in common. C(pinned) has all files that it should have."""
+
+    settings: Mapping[str, Any]
+    resolver: ArtifactResolver
+    pinned: Sequence[PinnedArtifact]
+    links: Sequence[Symlink]
+    task_vars: dict[str, Any]
+    result: dict[str, Any]
 
 
 class ActionModule(_host_action.HostAction):
@@ -68,15 +82,15 @@ class ActionModule(_host_action.HostAction):
             problems += _find_space_problems(settings["destination"], observation.get("space") or {}, files)
         if problems:
             raise ArtifactError("\n".join(problems))
-        if settings["state"] == "fetched" and settings["delivery"] == "push" and not check:
-            resolver.cache.pack({entry.digest: entry.source for entry in files})
+        if settings["state"] == "fetched" and not check:
+            to_send = [entry for entry in files if not resolver.get_origin_for_host(entry.artifact)]
+            resolver.cache.pack({entry.digest: entry.source for entry in to_send})
         if settings["state"] == "present" and result["plan"]:
             result["diff"] = _diff.format_plan(result["plan"])
             result["changed"] = True
             if not check:
-                self._install(
-                    settings, resolver, pinned=pinned, files=files, links=links, task_vars=task_vars, result=result
-                )
+                installation = _Installation(settings, resolver, pinned, links, task_vars, result)
+                _update_result(result, self._install(installation, files, everything=everything), task_vars)
         if result["changed"] or self.notes.only_compares:
             _record_changes(self.notes, files, new_links)
 
@@ -96,43 +110,68 @@ class ActionModule(_host_action.HostAction):
         return dict(module_result["observation"]["artifacts"])
 
     def _install(
+        self, installation: _Installation, files: Sequence[PinnedArtifact], *, everything: Sequence[_plan.Artifact]
+    ) -> dict[str, Any]:
+        """Let the host download the missing files, and send those that it does not get. Return the module's result."""
+        installation.result["sent"] = 0
+        offered = [entry for entry in files if installation.resolver.get_origin_for_host(entry.artifact)]
+        to_send = [entry for entry in files if entry not in offered]
+        module_result = self._deliver(installation, download=offered, send=to_send, quick=True)
+        reasons = _delivery.read_failed_downloads(module_result, offered=[entry.artifact.path for entry in offered])
+        if not reasons:
+            return module_result
+
+        host = installation.task_vars.get("inventory_hostname", "")
+        causes = ". ".join(dict.fromkeys(reasons.values()))
+        self._display.display(f"artifacts: {host} gets {len(reasons)} of its files from the control node. {causes}.")
+        failed = [entry for entry in offered if entry.artifact.path in reasons]
+        try:
+            fetched = self._fetch(installation, failed, everything=everything)
+        except ArtifactError as fetch_error:
+            # A slow download is better than none.
+            try:
+                return self._deliver(installation, download=failed, send=[], quick=False)
+            except ArtifactError as host_error:
+                raise ArtifactError(f"{fetch_error}\nOn the host: {host_error}") from host_error
+        return self._deliver(installation, download=[], send=fetched, quick=False)
+
+    def _fetch(
+        self, installation: _Installation, files: Sequence[PinnedArtifact], *, everything: Sequence[_plan.Artifact]
+    ) -> list[PinnedArtifact]:
+        """Download files to the control node."""
+        host = installation.task_vars.get("inventory_hostname", "")
+        resolver = _binaries.build_resolver(self, {**installation.settings, "delivery": "push"}, host=host, check=False)
+        # The plan has these files, so none is optional any more.
+        wanted = [dataclasses.replace(entry.artifact, optional=False) for entry in files]
+        return resolver.resolve(wanted, everything=everything, observed={})
+
+    def _deliver(
         self,
-        settings: Mapping[str, Any],
-        resolver: ArtifactResolver,
+        installation: _Installation,
         *,
-        pinned: Sequence[PinnedArtifact],
-        files: Sequence[PinnedArtifact],
-        links: Sequence[Symlink],
-        task_vars: dict[str, Any],
-        result: dict[str, Any],
-    ) -> None:
+        download: Sequence[PinnedArtifact],
+        send: Sequence[PinnedArtifact],
+        quick: bool,
+    ) -> dict[str, Any]:
+        """Call the module once, with URLs for some files and a bundle for others."""
+        resolver = installation.resolver
         # List all files that the host should have, so that its record is complete. Only the missing ones have content.
-        files_by_path = {entry.artifact.path: _serialize_file(entry) for entry in pinned}
-        arguments: dict[str, Any] = {"files": list(files_by_path.values()), "symlinks": _serialize_links(links)}
-        result["sent"] = 0
-        if settings["delivery"] == "pull":
-            for entry in files:
-                files_by_path[entry.artifact.path]["url"] = resolver.get_mirror_url(entry.artifact)
-        elif files:
-            with resolver.cache.open_bundle({entry.digest: entry.source for entry in files}) as (path, parts):
+        files = {entry.artifact.path: _serialize_file(entry) for entry in installation.pinned}
+        arguments: dict[str, Any] = {"files": list(files.values()), "symlinks": _serialize_links(installation.links)}
+        for entry in download:
+            if origin := resolver.get_origin_for_host(entry.artifact):
+                files[entry.artifact.path].update(url=origin.url, member=origin.member)
+        if download:
+            arguments.update(quick=quick, proxy_environment=_delivery.build_proxy_environment(installation.settings))
+        if send:
+            with resolver.cache.open_bundle({entry.digest: entry.source for entry in send}) as (path, parts):
                 by_digest = {part.digest: part for part in parts}
-                for entry in files:
+                for entry in send:
                     part = by_digest[entry.digest]
-                    files_by_path[entry.artifact.path].update(offset=part.offset, length=part.length)
+                    files[entry.artifact.path].update(offset=part.offset, length=part.length, size=entry.size)
                 arguments["bundle"] = self._send_bundle(path)
-                result["sent"] = sum(part.length for part in parts)
-        module_result = self._execute(settings, arguments, task_vars, result)
-        result["changed"] = module_result["changed"]
-        result.update({key: module_result[key] for key in ("observation", "warnings") if key in module_result})
-        if "observation" in result:
-            # Components can watch some of these files. Update their digests in the fact, because later plans use it.
-            watched_files = _observation.get_current(task_vars).get("files") or {}
-            installed_digests = _observation.get_returned_sections(result).get("artifacts") or {}
-            updated_files = _update_watched_files(watched_files, installed_digests)
-            result["observation"] = dict(result["observation"])
-            if updated_files:
-                result["observation"]["files"] = updated_files
-        result.update(_observation.with_updated_facts(result, task_vars))
+                installation.result["sent"] += sum(part.length for part in parts)
+        return self._execute(installation.settings, arguments, installation.task_vars, installation.result)
 
     def _send_bundle(self, path: str) -> str:
         remote = self.remote_path(_observe.BUNDLE_PREFIX + os.path.basename(path))
@@ -154,6 +193,23 @@ class ActionModule(_host_action.HostAction):
         if module_result.get("failed"):
             raise ArtifactError(str(module_result.get("msg") or module_result))
         return module_result
+
+
+def _update_result(result: dict[str, Any], module_result: Mapping[str, Any], task_vars: dict[str, Any]) -> None:
+    """Add what the module has installed to the result of the task, and to the facts of the host."""
+    if "observation" not in module_result:
+        raise ArtifactError("This host did not report what it has installed. The host may be compromised.")
+    result["changed"] = module_result["changed"]
+    result["observation"] = dict(module_result["observation"])
+    if "warnings" in module_result:
+        result["warnings"] = module_result["warnings"]
+    # Components can watch some of these files. Update their digests in the fact, because later plans use it.
+    watched_files = _observation.get_current(task_vars).get("files") or {}
+    installed_digests = _observation.get_returned_sections(result).get("artifacts") or {}
+    updated_files = _update_watched_files(watched_files, installed_digests)
+    if updated_files:
+        result["observation"]["files"] = updated_files
+    result.update(_observation.with_updated_facts(result, task_vars))
 
 
 def _record_changes(notes: _journal.Notes, files: Sequence[PinnedArtifact], links: Sequence[Symlink]) -> None:

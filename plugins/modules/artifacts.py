@@ -19,8 +19,8 @@ description:
   - The checksum file pins the SHA-256 of each file. When a file is used for the first time, the module adds its SHA-256 to the checksum file.
     This applies to files known from O(digests), accepted by O(accept_unpinned), or taken from a local directory.
   - A download is tried up to five times if it ends early, stalls, or gets a status such as 429 or 503. An incomplete file is never cached or pinned.
-  - The control node downloads, verifies and compresses the files. It sends one bundle with the files that the host lacks.
-  - The host unpacks the bundle to temporary names and verifies each file. Only then does it rename all of them.
+  - The control node decides the SHA-256 of each file. It sends one compressed bundle with the files that the host does not download itself.
+  - The host writes all files to temporary names and verifies each one. Only then does it rename all of them.
   - If the fact C(host_observation) shows that there are no changes, the host is not contacted.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
@@ -109,10 +109,17 @@ options:
   delivery:
     description:
       - V(push) sends the files from the control node.
-      - V(pull) lets the host download them from the mirror.
+      - V(pull) lets the host download them from upstream or the mirror. If that fails or is slow, the control node sends them.
+      - The files of a directory are always sent. So are those whose URL has a login, a query or a text of Ansible Vault.
     type: str
     choices: [push, pull]
     default: push
+  proxy:
+    description:
+      - The proxy through which the host downloads official files, as in C(container_runtime_proxy).
+      - Only a node gets a proxy with a login, because its container runtime has that login already.
+    type: dict
+    default: {}
   lock_file:
     description:
       - Path on the control node. Without a checksum file, nothing is pinned after the first use.
@@ -181,6 +188,20 @@ options:
         description:
           - URL from which the host downloads it.
         type: str
+      member:
+        description:
+          - Its path in the archive, if the URL is that of an archive.
+        type: str
+  quick:
+    description:
+      - Whether to give up a download early, and return its file in C(failed_downloads). Nothing is installed then. The action plugin sets this.
+    type: bool
+    default: false
+  proxy_environment:
+    description:
+      - Environment variables for the downloads of the host. The action plugin sets this from O(proxy).
+    type: dict
+    default: {}
   symlinks:
     description:
       - The links that the host should have. The action plugin sets this from O(packages) and O(links).
@@ -237,6 +258,7 @@ ARGUMENT_SPEC: dict[str, Any] = {
     "unpacked_bundle": {"type": "path"},
     "cache": {"type": "path", "default": "~/.cache/quorate/downloads"},
     "delivery": {"type": "str", "choices": ["push", "pull"], "default": "push"},
+    "proxy": {"type": "dict", "default": {}},
     "lock_file": {"type": "path"},
     "digests": {"type": "path"},
     "accept_unpinned": {"type": "list", "elements": "str", "default": []},
@@ -254,8 +276,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
             "offset": {"type": "int"},
             "length": {"type": "int"},
             "url": {"type": "str"},
+            "member": {"type": "str"},
         },
     },
+    "quick": {"type": "bool", "default": False},
+    "proxy_environment": {"type": "dict", "default": {}},
     "symlinks": {
         "type": "list",
         "elements": "dict",
@@ -268,9 +293,11 @@ ARGUMENT_SPEC: dict[str, Any] = {
 
 def _run(module: _module.HostModule) -> dict[str, Any]:
     params = module.params
+    # Python prefers the names in lower case.
+    os.environ.update({name.lower(): value for name, value in params["proxy_environment"].items()})
     with _files.hold_lock("artifacts"):
         digests = _files.DigestCache(_observe.DIGESTS).load()
-        remedy = "Check that this host reaches the mirror, or set artifacts_delivery to push"
+        remedy = "Check that this host or the control node reaches the server"
         installer = _apply.ArtifactInstaller(params, digests, open_url=open_url, download_remedy=remedy)
         changed = False
         try:
@@ -278,6 +305,8 @@ def _run(module: _module.HostModule) -> dict[str, Any]:
                 # Hundreds of megabytes are unpacked. Running services keep priority.
                 os.nice(LOW_PRIORITY)
                 changed = installer.apply()
+                if installer.failed_downloads:
+                    return {"changed": False, "failed_downloads": installer.failed_downloads}
                 if params["bundle"]:
                     _observe.remove_leftovers(params["bundle"])
                 for retry in installer.retries:

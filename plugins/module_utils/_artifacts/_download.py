@@ -10,9 +10,11 @@ import email.utils
 import http.client
 import netrc
 import os
+import queue
 import re
 import socket
 import ssl
+import threading
 import time
 import urllib.error
 import urllib.parse
@@ -46,6 +48,8 @@ class DownloadLimits:
         timeout: how long a server may be silent. It is also the period over which the speed is measured.
         min_speed: bytes per second. A new connection often gets a faster server.
         progress_interval: time between two lines of progress.
+        response_timeout: the limit until a response begins. Without it, name resolution has no limit, and `timeout`
+            applies to each address of a server.
     """
 
     pauses: tuple[float, ...] = (1, 3, 9, 15)
@@ -53,9 +57,13 @@ class DownloadLimits:
     timeout: float = 30
     min_speed: float = 5_000
     progress_interval: float = 10
+    response_timeout: float | None = None
 
 
 DEFAULT_LIMITS = DownloadLimits()
+
+QUICK_LIMITS = DownloadLimits(pauses=(1,), max_pause=1, timeout=5, min_speed=500_000, response_timeout=5)
+"""For requests that a run can do without, because there is another way to get the file."""
 
 
 class DownloadError(Exception):
@@ -86,10 +94,12 @@ class ResponseBody:
         blocks: the content. Reading it raises TransientError if the connection ends early or is too slow.
         delimited: whether the response marks its end. If not, only the content can show that the connection ended
             early.
+        length: number of bytes; 0 if the server does not say.
     """
 
     blocks: Iterator[bytes]
     delimited: bool
+    length: int
 
 
 def read_small_body(body: ResponseBody) -> bytes:
@@ -149,7 +159,7 @@ class Downloader:
                 is_compressed = _has_header(response, "Content-Encoding", "gzip")
                 delimited = is_chunked or is_compressed or length is not None
                 blocks = self._read_blocks(response, url, length)
-                return consume(ResponseBody(blocks, delimited=delimited))
+                return consume(ResponseBody(blocks, delimited=delimited, length=length or 0))
 
         return self._retry(url, attempt)
 
@@ -184,14 +194,7 @@ class Downloader:
         for _redirect in range(MAX_REDIRECTS + 1):
             use_netrc = _may_use_netrc(url, current)
             try:
-                return self._open_url(
-                    current,
-                    method=method,
-                    headers=headers,
-                    timeout=self._limits.timeout,
-                    follow_redirects="none",
-                    use_netrc=use_netrc,
-                )
+                return self._send(current, method=method, headers=headers, use_netrc=use_netrc)
             except urllib.error.HTTPError as error:
                 location = error.headers.get("Location") if error.code in REDIRECT_STATUSES else None
                 if error.fp:
@@ -202,6 +205,26 @@ class Downloader:
             except Exception as error:  # the exceptions of open_url have no common base class
                 raise _classify_connection_error(error) from error
         raise UnsafeRedirectError(f"redirects more than {MAX_REDIRECTS} times")
+
+    def _send(self, url: str, **options: Any) -> Any:
+        """Send one request. It has a thread of its own, because nothing can interrupt name resolution."""
+        outcomes: queue.SimpleQueue[Any] = queue.SimpleQueue()
+
+        def send() -> None:
+            try:
+                outcomes.put(self._open_url(url, timeout=self._limits.timeout, follow_redirects="none", **options))
+            except Exception as error:  # the caller raises it
+                outcomes.put(error)
+
+        # Python would wait for the threads of an executor before it exits.
+        threading.Thread(target=send, daemon=True).start()
+        try:
+            outcome = outcomes.get(timeout=self._limits.response_timeout)
+        except queue.Empty:
+            raise TimeoutError("timed out") from None
+        if isinstance(outcome, Exception):
+            raise outcome
+        return outcome
 
     def _read_blocks(self, response: Any, url: str, length: int | None) -> Iterator[bytes]:
         received = received_at_last_check = 0
@@ -298,13 +321,13 @@ def _resolve_redirect(url: str, location: str) -> str:
         address = redact_url(new._replace(query="").geturl())
         reason = "plain HTTP" if new.scheme == "http" else "not HTTPS"
         raise UnsafeRedirectError(f"redirects to {address}, which is {reason}")
-    if "@" in old.netloc and "@" not in new.netloc and _get_server(url) == _get_server(new.geturl()):
+    if "@" in old.netloc and "@" not in new.netloc and get_server(url) == get_server(new.geturl()):
         credentials = old.netloc.rpartition("@")[0]
         new = new._replace(netloc=f"{credentials}@{new.netloc}")
     return new.geturl()
 
 
-def _get_server(url: str) -> str:
+def get_server(url: str) -> str:
     """Return the host and the port of a URL."""
     return urllib.parse.urlsplit(url).netloc.rpartition("@")[2].lower()
 

@@ -259,10 +259,10 @@ def _fill_placeholders(template: str | None, values: Mapping[str, str]) -> str:
 
 
 def find_source_problems(settings: Mapping[str, Any], *, is_folder: bool) -> Iterator[tuple[str, str]]:
-    """Yield each contradiction between the settings source, mirror, directory and delivery, with its remedy.
+    """Yield each contradiction between the settings source, mirror and directory, with its remedy.
 
     Args:
-        settings: these four settings.
+        settings: these three settings.
         is_folder: whether the directory exists.
     """
     source = settings["source"]
@@ -277,11 +277,6 @@ def find_source_problems(settings: Mapping[str, Any], *, is_folder: bool) -> Ite
         yield (
             f"artifacts_mirror {show(mirror) if mirror else '(not set)'} is not a URL",
             "Give the address of the mirror",
-        )
-    if settings["delivery"] == "pull" and source != "mirror":
-        yield (
-            f"artifacts_delivery pull needs artifacts_source mirror, but the source is {source}",
-            "Hosts can download from a mirror only: set artifacts_source to mirror or artifacts_delivery to push",
         )
 
 

@@ -25,8 +25,8 @@ artifacts_accept_unpinned: []
 # Cache of downloads on the control node. You can delete it at any time.
 artifacts_cache: ~/.cache/quorate/downloads
 
-# push: the control node sends the files. pull: the hosts download them from the mirror.
-artifacts_delivery: push
+# pull: the hosts download the files, and the control node sends those that they do not get. push: the hosts never try.
+artifacts_delivery: pull
 
 # Additional packages, or overrides for the packages that the collection installs.
 artifacts_extra: {}

@@ -74,13 +74,13 @@ argument_specs:
         default: ~/.cache/quorate/downloads
       artifacts_delivery:
         description:
-          - V(push) sends the files from the control node.
-          - V(pull) lets the hosts download them from the mirror.
+          - V(pull) lets the hosts download the files from upstream or the mirror. If a host fails or is slow, the control node sends them.
+          - V(push) always sends them from the control node. So does O(artifacts_source=directory).
         type: str
         choices:
           - push
           - pull
-        default: push
+        default: pull
       artifacts_extra:
         description:
           - Additional packages, or overrides for the packages that the collection installs.

@@ -5,4 +5,5 @@
     module: artifacts
     arguments:
       state: "{{ artifacts_state }}"
+      proxy: "{{ container_runtime_proxy | default({}) | quorate.kubernetes.as_declared('container_runtime_proxy') }}"
   register: __artifacts_result

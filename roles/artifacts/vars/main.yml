@@ -17,7 +17,7 @@ __artifacts_definition:
   directory: "{{ artifacts_directory }}"
   unpacked_bundle: "{{ artifacts_bundle }}"
   cache: "{{ artifacts_cache }}"
-  delivery: "{{ 'push' if artifacts_bundle else artifacts_delivery }}"
+  delivery: "{{ artifacts_delivery }}"
   lock_file: "{{ artifacts_lock_file }}"
   digests: "{{ __artifacts_digests }}"
   accept_unpinned: "{{ artifacts_accept_unpinned | quorate.kubernetes.as_list }}"

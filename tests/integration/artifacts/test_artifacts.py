@@ -346,7 +346,7 @@ def test_wrong_checksum_stops_the_run_for_all_hosts(site: Site, upstream: Upstre
     site.host("worker1", "worker", "node", "containerd", host_observation=ARM64)
     path = next(path for path in upstream.files if path.endswith("runc.arm64"))
     upstream.files[path] = b"tampered"
-    output = site.run(code=2, artifacts_accept_unpinned=["flannel", "flannel_cni"])
+    output = site.run(code=2, artifacts_accept_unpinned=["flannel", "flannel_cni"], artifacts_delivery="push")
     assert (
         f"the list of official files in this collection expects SHA-256 {upstream.digests[f'runc/{RUNC}/arm64/runc.arm64']}"
         in output
@@ -381,7 +381,6 @@ def test_pull_from_a_mirror(site: Site, upstream: Upstream) -> None:
     settings: dict[str, Any] = {
         "artifacts_source": "mirror",
         "artifacts_mirror": upstream.mirror("amd64"),
-        "artifacts_delivery": "pull",
     }
     output = site.run(artifacts_accept_unpinned=["etcd"], **settings)
     assert executions(output) == [0, 1]
@@ -459,7 +458,8 @@ def test_node_gets_at_most_one_crictl(extra: dict[str, Any], runtime: str, packa
 
 
 @pytest.mark.parametrize(
-    ("source", "delivery"), [("official", "push"), ("mirror", "push"), ("mirror", "pull"), ("directory", "push")]
+    ("source", "delivery"),
+    [("official", "push"), ("official", "pull"), ("mirror", "push"), ("mirror", "pull"), ("directory", "push")],
 )
 def test_crictl_may_be_absent_but_not_altered(
     site: Site, upstream: Upstream, source: str, delivery: str, monkeypatch: pytest.MonkeyPatch

@@ -62,6 +62,12 @@ def test_first_run_pins_and_later_runs_do_not_trust_github_again(github, tmp_pat
         fetch(tmp_path)
 
 
+def test_control_node_pins_a_plain_file_without_its_download(github, tmp_path):
+    assert fetch(tmp_path, delivery="pull") == DIGESTS
+    assert set(DIGESTS) <= set((tmp_path / "lock").read_text().split())
+    assert f"GET {github.stored_at('flannel-amd64')}" not in github.requests
+
+
 def test_cluster_that_keeps_a_former_default_needs_no_setting(github, tmp_path):
     recorded = {**VERSIONS, "flannel": "0.28.11"}
     github.publish(lambda _package, name: name.encode(), versions=recorded, architecture="amd64")

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import hashlib
 import os
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
@@ -16,6 +17,7 @@ from ....module_utils._artifacts import _plan
 from ....module_utils._artifacts._download import is_image, redact_url
 from ....module_utils._artifacts._plan import Artifact, ArtifactError, PinnedArtifact
 from ..._common._formats._bundle_contents import ARTIFACTS
+from ..._common._run_files import _vaulted
 from ..._state._records import _pins
 from ..._state._records._pins import DownloadOrigin, Pin, Pins
 from . import _completeness
@@ -67,7 +69,7 @@ class ArtifactResolver:
         else:
             self._directory = os.path.expanduser(settings["directory"] or "")
         self._mirror = (settings["mirror"] or "").rstrip("/")
-        self._hosts_download = settings["delivery"] == "pull"
+        self._hosts_download = settings["delivery"] == "pull" and self._source != "directory"
         self._check_mode = check
         self._web = WebClient(progress)
         self._progress = progress
@@ -117,8 +119,15 @@ class ArtifactResolver:
         return pinned
 
     def get_mirror_url(self, artifact: Artifact) -> str:
-        """Return the URL from which a host downloads the file itself."""
+        """Return the URL of a file on the mirror."""
         return f"{self._mirror}/{artifact.key}"
+
+    def get_origin_for_host(self, artifact: Artifact) -> DownloadOrigin | None:
+        """Return where a host downloads a file itself; None if the control node sends it."""
+        if not self._hosts_download or artifact.architecture == _plan.ANY_ARCHITECTURE:
+            return None
+        origin = self._get_origin(artifact)
+        return origin if _is_for_hosts(origin.url) else None
 
     def _validate_settings(self) -> None:
         problems = _plan.find_source_problems(self._settings, is_folder=os.path.isdir(self._directory))
@@ -137,7 +146,7 @@ class ArtifactResolver:
             # A mirror needs a pin even for the default version.
             # Otherwise the user has chosen a version, and gets the error.
             return self._source != "mirror"
-        if not self._hosts_download and self._is_cached(artifact):
+        if self._is_cached(artifact):
             return True
         return self._requests.fetch_once(f"existence of {origin.url}", lambda: self._exists(artifact, origin))
 
@@ -274,14 +283,14 @@ class ArtifactResolver:
     def _resolve_url(self, artifacts: Sequence[Artifact], archive_members: Sequence[Artifact]) -> list[PinnedArtifact]:
         """Resolve all files that are downloaded from one URL."""
         origin = self._get_origin(artifacts[0])
-        if self._hosts_download:
-            digest = self._find_digest_without_download(artifacts[0], origin)
-            if digest:
-                return [PinnedArtifact(artifacts[0], digest, source="", size=0)]
+        if self.get_origin_for_host(artifacts[0]):
+            entries = self._resolve_without_download(artifacts, origin)
+            if entries:
+                return entries
         paths = {artifact: self._get_cache_path(artifact) for artifact in artifacts}
         with self.cache.locked(origin.url):
             if self._pins.is_first_use(artifacts[0], origin):
-                pin = self._fetch_published_pin(origin) or self._fetch_github_pin(artifacts[0])
+                pin = self._fetch_first_pin(artifacts[0], origin)
                 if self._check_mode:
                     return self._resolve_in_check_mode(artifacts, origin)
                 # A file in the cache may be from another URL, so it does not count.
@@ -300,12 +309,29 @@ class ArtifactResolver:
             PinnedArtifact(artifact, digests[path], path, os.path.getsize(path)) for artifact, path in paths.items()
         ]
 
+    def _resolve_without_download(self, artifacts: Sequence[Artifact], origin: DownloadOrigin) -> list[PinnedArtifact]:
+        """Resolve files that the host downloads. Empty if the cache has them, or only a download shows a digest."""
+        if all(self._pins.get_expected_digest(artifact) and self._is_cached(artifact) for artifact in artifacts):
+            return []
+        digests = {artifact: self._find_digest_without_download(artifact, origin) for artifact in artifacts}
+        if not all(digests.values()):
+            return []
+        size = self._requests.fetch_once(f"probe of {origin.url}", lambda: self._web.probe_size(origin.url))
+        size = 0 if origin.member else size
+        return [PinnedArtifact(artifact, digest, source="", size=size) for artifact, digest in digests.items()]
+
     def _find_digest_without_download(self, artifact: Artifact, origin: DownloadOrigin) -> str:
         digest = self._pins.get_expected_digest(artifact)
-        if digest:
+        # The digest of an archive does not tell those of its members, and a SHA-512 does not tell the SHA-256.
+        if digest or origin.member or self._pins.get_download_pin(artifact, origin):
             return digest
+        if self._pins.is_first_use(artifact, origin):
+            return self._fetch_first_pin(artifact, origin).digest
         published = self._fetch_published_pin(origin)
         return published.digest if published else ""
+
+    def _fetch_first_pin(self, artifact: Artifact, origin: DownloadOrigin) -> Pin:
+        return self._fetch_published_pin(origin) or self._fetch_github_pin(artifact)
 
     def _is_cached(self, artifact: Artifact) -> bool:
         """Whether the cache has the file with its pinned digest.
@@ -393,6 +419,11 @@ class ArtifactResolver:
         if is_image(url):
             url, pin = self._web.find_top_layer(url, architecture=first.architecture, pin=pin)
         self._web.unpack(url, DownloadTarget(first.key, f"{path}.archive", pins=[pin]), members)
+
+
+def _is_for_hosts(url: str) -> bool:
+    """Whether a host can use a URL and may know it. A login, a query and a vaulted text may be secret."""
+    return re.fullmatch(r"https?://[^/@?]+/[^?]*", url) is not None and _vaulted.hide(url) == url
 
 
 def _is_truncated(path: str) -> bool:

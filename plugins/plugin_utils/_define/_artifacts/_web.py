@@ -17,7 +17,7 @@ import posixpath
 import tarfile
 import zlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ansible.module_utils.urls import open_url
 
@@ -28,6 +28,8 @@ from ..._state._records import _pins
 from ..._state._records._pins import DownloadOrigin, Pin
 from . import _cache, _completeness, _registry
 from ._cache import BLOCK_SIZE
+
+_PROBE_LIMITS = replace(_download.QUICK_LIMITS, pauses=())
 
 
 class _DamagedDownloadError(ArtifactError):
@@ -57,9 +59,8 @@ class WebClient:
 
     def __init__(self, progress: Callable[[str], None]) -> None:
         self._progress = progress
-        self._client = _download.Downloader(
-            functools.partial(_registry.open_with_token, open_url), on_retry=self._report, on_progress=self._report
-        )
+        self._open_url = functools.partial(_registry.open_with_token, open_url)
+        self._client = _download.Downloader(self._open_url, on_retry=self._report, on_progress=self._report)
 
     def _report(self, text: str) -> None:
         self._progress(f"artifacts: {text}")
@@ -68,6 +69,20 @@ class WebClient:
         """Return the size of a file; 0 if the server does not say. A missing file is an error."""
         with _translate_errors(url):
             return self._client.fetch_size(url)
+
+    def probe_size(self, url: str) -> int:
+        """Return the size of a file that a host downloads; 0 if it is unknown. A missing file is an error.
+
+        Other failures are none, because the host may have a route or a login that the control node lacks.
+        """
+        client = _download.Downloader(self._open_url, on_retry=self._report, limits=_PROBE_LIMITS)
+        with _translate_errors(url):
+            try:
+                return client.fetch_size(url)
+            except _download.DownloadError as error:
+                if str(error).startswith("HTTP 404"):
+                    raise
+        return 0
 
     def read(self, url: str) -> bytes:
         """Return the content of a small file at upstream; empty if the server lacks it."""

@@ -26,7 +26,7 @@ TEMPLATE_SUFFIX = "_template"
 UNIT_TEMPLATES = "node_unit_templates"
 HOOKS = "cluster_hooks"
 BUNDLE = "artifacts_bundle"
-ARTIFACTS = ("artifacts_source", "artifacts_mirror", "artifacts_directory", "artifacts_delivery")
+ARTIFACTS = ("artifacts_source", "artifacts_mirror", "artifacts_directory")
 # RESOURCE, RESOURCE.GROUP, *.GROUP, *. and *.*
 RESOURCE = re.compile(r"[a-z][a-z0-9]*(\.[a-z0-9.-]+)?|\*\.([a-z0-9.-]+|\*)?")
 ENCRYPTION_FLAG = "encryption-provider-config"

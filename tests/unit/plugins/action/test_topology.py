@@ -278,11 +278,7 @@ def test_settings_that_would_fail_later_are_refused(playbook: Playbook, tmp_path
     }
     (tmp_path / "templates").mkdir()
     (tmp_path / "play.txt").write_text("a text", encoding="utf-8")
-    only_here = {
-        "workers": hosts(
-            "w1", w1={"artifacts_delivery": "pull", "artifacts_source": "directory", "artifacts_directory": "/srv"}
-        )
-    }
+    only_here = {"workers": hosts("w1", w1={"artifacts_source": "mirror", "artifacts_mirror": "mirror.example.com"})}
     assert_refused(
         playbook.run({**GOOD, **only_here, "all": {"vars": wrong}}),
         r'all hosts: etcd_data_directory is "srv/etcd", but an absolute path of plain names, such as /var/lib/etcd, is needed',
@@ -292,7 +288,7 @@ def test_settings_that_would_fail_later_are_refused(playbook: Playbook, tmp_path
         rf'all hosts: addons_corefile_template is "{tmp_path}/templates", but there is no such template',
         r"all hosts: with flannel_backend, the Type of flannel's Backend is null",
         r"hosts m1, m2, m3: artifacts_mirror \(not set\) is not a URL",
-        r"host w1: artifacts_delivery pull needs artifacts_source mirror, but the source is directory",
+        r'host w1: artifacts_mirror "mirror.example.com" is not a URL',
         r"all hosts: pki_authority_days is -1, but a number of days from 2 to 36500 is needed",
         r'all hosts: masters_shutdown_delay is "soon", but a duration',
         rf'all hosts: cluster_hooks.before_run is "{tmp_path}/none.yml", but it cannot be read: .*(not find|Could not)',

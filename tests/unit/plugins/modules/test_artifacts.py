@@ -270,6 +270,14 @@ def test_download_of_the_host_is_retried(host: Host, mirror: web_server.Web) -> 
     assert len(on_host.retries) == 3
 
 
+def test_download_of_unknown_size_needs_space(host: Host, mirror: web_server.Web, monkeypatch) -> None:
+    host.files[0]["size"] = 0
+    monkeypatch.setattr(_files, "get_free_bytes", lambda _path: 65_000_000)
+    with pytest.raises(_host.HostError, match="65 MB free"):
+        host.apply()
+    assert host.installed() == {}
+
+
 def test_download_that_always_ends_early_installs_nothing(host: Host, mirror: web_server.Web) -> None:
     mirror.faults["/first"] = [web_server.cut] * 4
     with pytest.raises(_host.HostError, match=f"Downloading {mirror.url}/first failed: the connection ended after"):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import email.utils
 import gzip
+import threading
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -113,6 +114,18 @@ def test_slow_download_is_retried(downloads: Downloads, web: Web, fault: Fault, 
     web.faults["/file"] = [fault]
     assert downloads.get(web.url + "/file", timeout=2) == CONTENT
     assert reason in downloads.retries[0]
+
+
+def test_name_resolution_that_hangs_is_given_up(downloads: Downloads) -> None:
+    released = threading.Event()
+    client = _download.Downloader(
+        lambda *_url, **_options: released.wait(),
+        on_retry=downloads.retries.append,
+        limits=DownloadLimits(pauses=(), response_timeout=0.01),
+    )
+    with pytest.raises(DownloadError, match="timed out"):
+        client.fetch_size("https://example.invalid/file")
+    released.set()
 
 
 def test_long_download_shows_its_progress(downloads: Downloads, web: Web) -> None:

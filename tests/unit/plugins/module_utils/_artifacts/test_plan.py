@@ -316,34 +316,16 @@ def test_shortage_of_space(free: int, short: bool) -> None:
         pytest.param(
             {"source": "directory"}, True, ["artifacts_directory (not set) is not a directory"], id="directory not set"
         ),
-        pytest.param(
-            {"source": "mirror", "mirror": "https://a", "delivery": "pull"}, False, [], id="pull from a mirror"
-        ),
+        pytest.param({"source": "mirror", "mirror": "https://a"}, False, [], id="mirror"),
         pytest.param(
             {"source": "mirror", "mirror": "a.example.com"},
             False,
             ['artifacts_mirror "a.example.com" is not a URL'],
             id="no URL",
         ),
-        pytest.param(
-            {"source": "official", "delivery": "pull"},
-            False,
-            ["artifacts_delivery pull needs"],
-            id="pull from the official source",
-        ),
-        pytest.param(
-            {"source": "directory", "delivery": "pull"},
-            False,
-            ["artifacts_directory (not set)", "artifacts_delivery pull"],
-            id="two problems",
-        ),
     ],
 )
 def test_source_problems(settings: dict[str, Any], is_folder: bool, expected: list[str]) -> None:
-    problems = list(
-        _plan.find_source_problems(
-            {"mirror": "", "directory": None, "delivery": "push", **settings}, is_folder=is_folder
-        )
-    )
+    problems = list(_plan.find_source_problems({"mirror": "", "directory": None, **settings}, is_folder=is_folder))
     assert len(problems) == len(expected), problems
     assert all(problem.startswith(start) and solution for (problem, solution), start in zip(problems, expected))

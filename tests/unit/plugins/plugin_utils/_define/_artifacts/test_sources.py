@@ -573,11 +573,6 @@ class TestMirror:
             pytest.param(
                 {"mirror": "file:///etc"}, 'artifacts_mirror "file:///etc" is not a URL', id="not an HTTP URL"
             ),
-            pytest.param(
-                {"source": "official", "delivery": "pull"},
-                "pull needs artifacts_source mirror, but the source is official",
-                id="pull from the official source",
-            ),
         ],
     )
     def test_invalid_settings(self, play: Play, changes: dict[str, Any], message: str) -> None:

@@ -16,7 +16,6 @@ KNOWN = DeclaredVariables(
         "artifacts_source": {"default": "official"},
         "artifacts_mirror": {"default": ""},
         "artifacts_directory": {"default": ""},
-        "artifacts_delivery": {"default": "push"},
         "container_runtime_classes": {"default": {}},
         "container_runtime_config": {"default": {}},
         "container_runtime_name": {"default": "containerd"},
@@ -148,30 +147,22 @@ def problems(hosts: dict[str, dict[str, Any]], *, later: str = "", installs: boo
             ['masters_encrypted_resources names "*", "Secret", which is not a resource'],
             id="invalid resource names",
         ),
-        pytest.param({"artifacts_mirror": "", "artifacts_delivery": "push"}, [], id="defaults"),
+        pytest.param({"artifacts_mirror": ""}, [], id="defaults"),
         pytest.param(
-            {"artifacts_source": "mirror", "artifacts_mirror": "https://a", "artifacts_delivery": "pull"},
+            {"artifacts_source": "mirror", "artifacts_mirror": "https://a"},
             [],
             id="mirror",
         ),
         pytest.param({"artifacts_source": "mirror"}, ["artifacts_mirror (not set) is not a URL"], id="no mirror"),
-        pytest.param(
-            {"artifacts_delivery": "pull"},
-            ["artifacts_delivery pull needs artifacts_source mirror"],
-            id="pull from the official source",
-        ),
         pytest.param(
             {"artifacts_source": "directory"},
             ["artifacts_directory (not set) is not a directory"],
             id="missing directory",
         ),
         pytest.param(
-            {"artifacts_source": "directory", "artifacts_directory": "/nonexistent", "artifacts_delivery": "pull"},
-            [
-                'artifacts_directory "/nonexistent" is not a directory',
-                "artifacts_delivery pull needs artifacts_source mirror",
-            ],
-            id="missing directory, and pull",
+            {"artifacts_source": "directory", "artifacts_directory": "/nonexistent"},
+            ['artifacts_directory "/nonexistent" is not a directory'],
+            id="directory that does not exist",
         ),
     ],
 )
@@ -185,7 +176,7 @@ def test_problems(values: dict[str, Any], expected: list[str]) -> None:
     ("values", "later"),
     [
         pytest.param({"artifacts_source": "mirror"}, "artifacts_mirror", id="mirror"),
-        pytest.param({"artifacts_delivery": "pull"}, "artifacts_source", id="source"),
+        pytest.param({"artifacts_mirror": "a"}, "artifacts_source", id="source"),
         pytest.param({"flannel_backend": {"VNI": 1}}, "flannel_network", id="flannel"),
         pytest.param({"flannel_flags": {"etcd-keyfile": None}}, "flannel_store", id="flags of flannel"),
         pytest.param({}, "etcd_unit_template", id="template"),
