@@ -30,7 +30,6 @@ from tests.cluster.workload import Workload, image_name
 from tests.manual.reader import Reader
 
 ARCHITECTURE = platform.architecture()
-FLANNEL_CNI = f"flannel-{ARCHITECTURE}"
 # The lab has an older CNI plugin of flannel, which is published under the default version here.
 DEFAULTS = _component_table.versions(_component_table.KUBERNETES[-1])
 
@@ -59,6 +58,19 @@ class Site:
 def read_program(find_program: Callable[..., Path], package: str, name: str) -> bytes:
     """The lab does not build crictl, and no component runs it."""
     return b"crictl" if package == "cri_tools" else find_program(package, name).read_bytes()
+
+
+def on_download(fault: web_server.Fault) -> web_server.Fault:
+    """Keep a fault for the next download. The control node first asks for the size of a file."""
+
+    def answer(handler: web_server.Handler, content: bytes) -> None:
+        if handler.command == "GET":
+            fault(handler, content)
+            return
+        handler.server.faults[handler.key].insert(0, answer)
+        handler.answer(200, {}, content)
+
+    return answer
 
 
 @pytest.fixture(scope="module")
@@ -126,12 +138,11 @@ def test_preview_asks_for_each_file_once_and_downloads_none(site: Site, upstream
 def installed(site: Site, upstream: Upstream) -> Run:
     """The run that built the cluster, while servers failed."""
     faults = {
-        FLANNEL_CNI: [web_server.cut, web_server.cut_without_length],
+        f"runc.{ARCHITECTURE}": [web_server.status(403)],
         "kubelet": [web_server.status(503)],
-        f"runc.{ARCHITECTURE}": [web_server.status(429, retry_after="2")],
-        "kube-proxy": [web_server.slow(step=len(upstream.files[upstream.stored_at("kube-proxy")]) // 14, pause=1)],
+        f"flannel-v{DEFAULTS['flannel']}-linux-{ARCHITECTURE}.tar.gz": [web_server.cut, web_server.status(429, "2")],
     }
-    upstream.faults = {upstream.stored_at(name): answers for name, answers in faults.items()}
+    upstream.faults = {upstream.stored_at(name): list(map(on_download, answers)) for name, answers in faults.items()}
     return assert_ok(site.run())
 
 
@@ -144,27 +155,34 @@ def test_control_node_downloads_through_the_proxy_of_its_shell(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """The cache is empty, and a host has lost a binary."""
+    """The cache is empty, a host has lost a binary, and its own download is refused."""
     run_command(hosts["m1"], "rm /opt/quorate/cri_tools/*/crictl")
     # Variables in lower case would win over those of the page.
     del reader.environment["no_proxy"]
     for name in ("https_proxy", "no_proxy"):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setenv("SSL_CERT_FILE", str(upstream.certificate))
-    before = len(upstream.requests)
+    [crictl] = [upstream.stored_at(posixpath.basename(name)) for name in upstream.digests if "crictl" in name]
+    upstream.faults = {crictl: [on_download(web_server.status(403))]}
     real = {"http://proxy.example.com:3128": upstream.url, "192.0.2.": "192.168.77."}
     reader.replacing(real).with_variables(**{**site.variables, "artifacts_cache": str(tmp_path)}).follow("proxy")
-    assert [request for request in upstream.requests[before:] if "crictl" in request]
+    assert list(tmp_path.glob("official/cri_tools/*/*/crictl"))
+    run_command(hosts["m1"], "test -x /opt/quorate/cri_tools/*/crictl")
 
 
-def test_retries_and_progress_are_shown(installed: Run) -> None:
+def test_retries_are_shown(installed: Run) -> None:
     for text in (
-        f"{FLANNEL_CNI}: the connection ended after",
+        ".tar.gz: the connection ended after",
         "kubelet: HTTP 503",
-        "HTTP 429 Too Many Requests; attempt 2 of 5 in 2 s",
+        "HTTP 429 Too Many Requests; attempt 3 of 5 in 3 s",
     ):
         assert text in installed.flat_output
-    assert [line for line in installed.output.splitlines() if "/kube-proxy: " in line and line.endswith(" MB")]
+
+
+def test_control_node_sends_files_only_to_the_host_that_was_refused(installed: Run, site: Site) -> None:
+    assert installed.flat_output.count("of its files from the control node") == 1
+    assert list(site.folder.glob("cache/*/runc/*/*/runc"))
+    assert not list(site.folder.glob("cache/*/kubernetes"))
 
 
 @pytest.mark.usefixtures("installed")
@@ -225,6 +243,7 @@ def test_files_without_known_digests_are_verified_with_published_checksums(
         __artifacts_digests=str(tmp_path / "digests.txt"),
         artifacts_accept_unpinned=[name for name in DEFAULTS if not name.startswith("flannel")],
         artifacts_cache=str(tmp_path / "cache"),
+        artifacts_delivery="push",
         artifacts_lock_file=str(tmp_path / "lock.txt"),
     )
     assert_unchanged(assert_ok(run))

@@ -16,7 +16,6 @@ from tests.integration.artifacts.test_artifacts import (
     ETCD,
     KUBERNETES,
     Site,
-    Upstream,
     content,
     executions,
     sha256,
@@ -64,7 +63,7 @@ def from_archive(site: Site, url: str) -> dict[str, Any]:
     return {"artifacts_extra": {**site._extra, "etcd": etcd}}
 
 
-def test_control_node_sends_nothing_and_downloads_only_unpinned_archives(site: Site, upstream: Upstream) -> None:
+def test_control_node_sends_nothing_and_downloads_only_unpinned_archives(site: Site) -> None:
     site.host("worker1", "worker", "node", "containerd")
     output = site.run(artifacts_accept_unpinned=["flannel", "flannel_cni"])
     assert executions(output) == [0, 1]

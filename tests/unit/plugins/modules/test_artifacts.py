@@ -270,7 +270,8 @@ def test_download_of_the_host_is_retried(host: Host, mirror: web_server.Web) -> 
     assert len(on_host.retries) == 3
 
 
-def test_download_of_unknown_size_needs_space(host: Host, mirror: web_server.Web, monkeypatch) -> None:
+@pytest.mark.usefixtures("mirror")
+def test_download_of_unknown_size_needs_space(host: Host, monkeypatch) -> None:
     host.files[0]["size"] = 0
     monkeypatch.setattr(_files, "get_free_bytes", lambda _path: 65_000_000)
     with pytest.raises(_host.HostError, match="65 MB free"):
