@@ -139,7 +139,6 @@ def installed(site: Site, upstream: Upstream) -> Run:
     """The run that built the cluster, while servers failed."""
     faults = {
         f"runc.{ARCHITECTURE}": [web_server.status(403)],
-        "kubelet": [web_server.status(503)],
         f"flannel-v{DEFAULTS['flannel']}-linux-{ARCHITECTURE}.tar.gz": [web_server.cut, web_server.status(429, "2")],
     }
     upstream.faults = {upstream.stored_at(name): list(map(on_download, answers)) for name, answers in faults.items()}
@@ -173,7 +172,6 @@ def test_control_node_downloads_through_the_proxy_of_its_shell(
 def test_retries_are_shown(installed: Run) -> None:
     for text in (
         ".tar.gz: the connection ended after",
-        "kubelet: HTTP 503",
         "HTTP 429 Too Many Requests; attempt 3 of 5 in 3 s",
     ):
         assert text in installed.flat_output

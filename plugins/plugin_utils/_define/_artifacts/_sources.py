@@ -423,7 +423,7 @@ class ArtifactResolver:
 
 def _is_for_hosts(url: str) -> bool:
     """Whether a host can use a URL and may know it. A login, a query and a vaulted text may be secret."""
-    return re.fullmatch(r"https?://[^/@?]+/[^?]*", url) is not None and _vaulted.hide(url) == url
+    return re.fullmatch(r"https?://[^@?]+", url) is not None and _vaulted.hide(url) == url
 
 
 def _is_truncated(path: str) -> bool:

@@ -24,7 +24,8 @@ def test_only_nodes_get_the_login_of_the_proxy(source, kinds, names):
 @pytest.mark.parametrize(
     ("url", "expected"),
     [
-        ("https://example.com/a@1/file", True),
+        ("https://example.com/file", True),
+        ("https://user:s3/cret@example.com/file", False),
         ("https://user:s3cret@example.com/file", False),
         ("https://example.com/file?token=s3cret", False),
         ("https://example.com/vaulted/file", False),
