@@ -388,6 +388,7 @@ def test_pull_from_a_mirror(site: Site, upstream: Upstream) -> None:
     assert counts(site.run(**settings), "etcd1")["changed"] == 0
     (site.folder / f"etcd1/etcd/{ETCD}/etcd").unlink()
     upstream.files[f"mirror/etcd/{ETCD}/amd64/etcd"] = b"tampered"
+    shutil.rmtree(site.folder / "cache")
     output = site.run(code=2, **settings)
     assert "Put the file that is pinned on the mirror" in output
     assert f"etcd/{ETCD}/etcd" not in site.installed("etcd1")
