@@ -11,8 +11,9 @@ import yaml
 
 from lab import podman
 from lab.inventory import Host
+from lab.process import run
 from tests.cluster.api import Api
-from tests.cluster.ssh import pipe_file
+from tests.cluster.ssh import pipe_file, ssh_command
 from tests.cluster.traffic import Results, service_traffic
 from tests.cluster.wait import wait_until
 from tests.cluster.workload import image_name
@@ -54,5 +55,9 @@ def list_containers(api: Api) -> set[str]:
 @contextlib.contextmanager
 def clients(api: Api, *, source: Host) -> Iterator[dict[str, Results]]:
     """Send requests from a node throughout the block. Afterwards the result has those of each application."""
+    # kube-proxy learns of a ready pod a moment after the API.
+    for name in NAMES:
+        address = api.get(f"/api/v1/namespaces/default/services/{name}")["spec"]["clusterIP"]
+        run([*ssh_command(source.address), f"curl --fail --max-time 5 --retry 6 --retry-all-errors http://{address}/"])
     with contextlib.ExitStack() as stack:
         yield {name: stack.enter_context(service_traffic(api, service=name, source=source.address)) for name in NAMES}
