@@ -181,8 +181,8 @@ import time
 from collections.abc import Collection, Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
+# A host compiles each imported file at each execution. So what only some hosts or playbooks need is imported later.
 from ..module_utils import _module
-from ..module_utils._addons import _observe as _addons_observe
 from ..module_utils._adoption import _observe as _adoption_observe
 from ..module_utils._artifacts import _compression
 from ..module_utils._artifacts import _observe as _artifacts_observe
@@ -192,18 +192,15 @@ from ..module_utils._components import (
     _lost_address,
     _outdated_pods,
     _overrides,
-    _reboot_observe,
     _runc_versions,
     _runtime_damage,
     _token_issuers,
 )
 from ..module_utils._components import _observe as _components_observe
-from ..module_utils._etcd import _observe as _etcd_observe
 from ..module_utils._host import _abilities, _apparmor, _files, _host, _platform, _system, _trust_store
 from ..module_utils._kubernetes import _client, _network_observe, _pod_network
 from ..module_utils._kubernetes import _observe as _kubernetes_observe
 from ..module_utils._pki import _observe as _pki_observe
-from ..module_utils._status import _pod_dns, _shortages
 
 if TYPE_CHECKING:
     from ..module_utils._host_observation import Report
@@ -253,7 +250,6 @@ def observe(params: dict[str, Any]) -> Report:
     pod_network = _pod_network.observe(node, deleted=deleted, probe=params["probe_network"], components=records)
     stale_reason = pod_network["stale"] if pod_network else ""
     artifacts = _artifacts_observe.observe_artifacts()
-    etcd_directories = records.get("etcd", {}).get("directories", [])
     observation: Report = {
         "platform": _platform.describe(),
         "compressions": [_compression.FORMAT],
@@ -266,14 +262,8 @@ def observe(params: dict[str, Any]) -> Report:
         "node": node,
         "pod_network": pod_network,
         "objects": _kubernetes_observe.read_object_digests(params["objects_server"]),
-        "etcd": _etcd_observe.observe(
-            params["etcd_directory"],
-            params["etcd_log_directory"],
-            params["etcd_snapshot_directory"],
-            used=etcd_directories,
-            probe_disk=params["probe_etcd_disk"],
-        ),
-        "reboot": _reboot_observe.observe(components=records) if params["reboot"] else None,
+        "etcd": None,
+        "reboot": None,
         "space": {path: _files.get_free_bytes(path) for path in ("/opt", "/var/lib", "/etc")},
         "certificates": _pki_observe.observe_certificates(digests),
         "artifacts": artifacts,
@@ -308,18 +298,26 @@ def _add_optional_sections(
 ) -> None:
     """Add the sections that exist only on request, or only if there is something to report."""
     if params["addons"] and "kube-apiserver" in records:
+        from ..module_utils._addons import _observe as _addons_observe
+
         # Without this section, the module addons reads them when the API answers.
         with contextlib.suppress(_host.HostError, _client.KubernetesError):
             client = _kubernetes_observe.connect_as_controller(params["objects_server"])
             observation["addons"] = _addons_observe.observe(client)
-    if params["etcd_events_directory"]:
-        observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])
+    if params["etcd_directory"] or params["etcd_events_directory"]:
+        _add_etcd_sections(observation, params, records=records)
+    if params["reboot"]:
+        from ..module_utils._components import _reboot_observe
+
+        observation["reboot"] = _reboot_observe.observe(components=records)
     if overrides := _overrides.observe(params["services"], records):
         observation["overrides"] = overrides
     if "kubelet" in records:
         observation["data_directories"] = _data_directories.observe(installed.components)
         _add_node_sections(observation, params, components=records)
     if params["probe_shortages"]:
+        from ..module_utils._status import _shortages
+
         names = ("etcd_directory", "etcd_log_directory", "etcd_events_directory", "etcd_snapshot_directory")
         if copies := _shortages.find_data_copies([params[name] for name in names if params[name]], components=records):
             observation["data_copies"] = copies
@@ -327,6 +325,22 @@ def _add_optional_sections(
         observation["runtime_damage"] = damage
     if params["network"]:
         observation["network"] = _network_observe.observe(params["network"], components=records)
+
+
+def _add_etcd_sections(
+    observation: Report, params: dict[str, Any], *, records: Mapping[str, Mapping[str, Any]]
+) -> None:
+    from ..module_utils._etcd import _observe as _etcd_observe
+
+    observation["etcd"] = _etcd_observe.observe(
+        params["etcd_directory"],
+        params["etcd_log_directory"],
+        params["etcd_snapshot_directory"],
+        used=records.get("etcd", {}).get("directories", []),
+        probe_disk=params["probe_etcd_disk"],
+    )
+    if params["etcd_events_directory"]:
+        observation["etcd_events"] = _etcd_observe.observe_events(params["etcd_events_directory"])
 
 
 def _add_node_sections(observation: Report, params: dict[str, Any], *, components: Collection[str]) -> None:
@@ -338,10 +352,15 @@ def _add_node_sections(observation: Report, params: dict[str, Any], *, component
     if profiles := _apparmor.find_profiles_denying_signals():
         observation["apparmor_denies_signals"] = profiles
     if params["probe_shortages"]:
+        from ..module_utils._status import _shortages
+
         observation["unwritable_directories"] = _shortages.find_unwritable_directories(components)
         observation["has_full_conntrack_table"] = _shortages.is_conntrack_table_full()
-    if params["probe_dns"] and (dns := _pod_dns.observe(expected=params["probe_dns"])):
-        observation["dns"] = dns
+    if params["probe_dns"]:
+        from ..module_utils._status import _pod_dns
+
+        if dns := _pod_dns.observe(expected=params["probe_dns"]):
+            observation["dns"] = dns
 
 
 def _list_directories(params: dict[str, Any]) -> dict[str, str]:

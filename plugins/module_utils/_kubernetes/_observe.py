@@ -10,7 +10,7 @@ import os
 from typing import TYPE_CHECKING
 
 from .._host import _host, _http
-from . import _admission, _client, _object_record
+from . import _admission, _client
 
 if TYPE_CHECKING:
     from .._host_observation import Node
@@ -67,7 +67,12 @@ def read_rejected_pods(node: Node, server: str) -> dict[str, str] | None:
 
 def read_object_digests(server: str | None) -> dict[str, str | None] | None:
     """Return the digests of the objects that were applied from this host. None if no API server responds."""
-    if not server or not _object_record.exists() or not os.path.exists(CONTROLLER_CERTIFICATE):
+    if not server or not os.path.exists(CONTROLLER_CERTIFICATE):
+        return None
+    # Workers would compile it for nothing, in each observation.
+    from . import _object_record
+
+    if not _object_record.exists():
         return None
     try:
         return _object_record.observe(connect_as_controller(server))
