@@ -406,7 +406,7 @@ def test_workers_are_upgraded_in_batches_after_the_first(api: Api, upgrade: Upgr
     )
     web = AvailabilityMonitor({"web": lambda: ready_replicas(api) >= MIN_AVAILABLE}, every=0.5)
     with nodes, web:
-        assert_ok(upgrade("--extra-vars=upgrade_batch=2", **dict.fromkeys(WORKERS, config)))
+        assert_ok(upgrade("--extra-vars=upgrade_batch=2 upgrade_drain=true", **dict.fromkeys(WORKERS, config)))
     assert nodes.most_unavailable == ["w2", "w3"]
     assert (web.outages, web.most_unavailable) == ([], [])
     capacities = {

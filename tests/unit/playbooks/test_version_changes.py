@@ -87,7 +87,7 @@ def test_pool_that_an_upgrade_has_not_reached_is_left_to_it(cluster):
 
 
 @pytest.mark.long
-def test_master_that_dies_during_a_patch_upgrade_is_removed_with_drains(tmp_path):
+def test_master_that_dies_during_a_patch_upgrade_is_removed_and_the_upgrade_goes_on(tmp_path):
     cluster = Cluster(tmp_path)
     cluster.add_workers(1)
     cluster.playbook("site").ok()
@@ -98,5 +98,5 @@ def test_master_that_dies_during_a_patch_upgrade_is_removed_with_drains(tmp_path
     assert read_command(cluster.playbook(*removal)) == ["upgrade", "-e", "upgrade_only=kubernetes"]
     cluster.change("m3", dead=True)
     run = cluster.playbook(*removal).ok()
-    assert WORKER in [given.get("name") for _host, _module, given in run.calls if given.get("state") == "drained"]
+    assert WORKER not in [given.get("name") for _host, _module, given in run.calls if given.get("state") == "drained"]
     assert cluster.host(WORKER).version("kubelet") == NEW["kubernetes"]

@@ -68,7 +68,9 @@ def check(facts: PreflightFacts) -> Iterator[Finding]:
     if changes_pools or _needs_all_masters(facts, {change.package for change in hosts_by_change}):
         line = dataclasses.replace(line, limit="")
     command = _format_upgrade_command(topology, hosts_by_change, line)
-    lines = ["Only the playbook upgrade changes the version of a running host. It saves a snapshot, and drains nodes."]
+    lines = [
+        "Only the playbook upgrade changes the version of a running host. It saves a snapshot, and drains nodes if needed."
+    ]
     for change, hosts in sorted(hosts_by_change.items())[:MAX_SHOWN_CHANGES]:
         running = to_one_line(change.running)
         lines.append(f"  {change.package} {running} runs, {change.wanted} is wanted (on {show_hosts(hosts)}).")

@@ -73,7 +73,7 @@ def postpone_upgrade(
     """Decide what the playbook remove does about an unfinished upgrade. Without a decision, its preflight refuses.
 
     No host that stays depends on a worker. So if only workers leave, it changes no other host.
-    No upgrade finishes without all masters and members. So if a dead one leaves, it goes on itself, with drains.
+    No upgrade finishes without all masters and members. So if a dead one leaves, it goes on itself, with the same drains.
 
     Args:
         plan: the plan so far.
