@@ -313,7 +313,7 @@ def versions() -> str:
         "",
         "## Where the files come from",
         "",
-        "With `artifacts_source: official`, which is the default, the control node downloads these files.",
+        "With `artifacts_source: official`, which is the default, hosts or the control node download these files.",
         "For ARM hosts, read `arm64` for `amd64`, and `aarch64` for `x86_64`.",
         "For an [air gap](../downloads.md#install-offline-in-an-air-gap), the first two columns are the layout of `artifacts_directory`.",
         "",
