@@ -118,7 +118,8 @@ def _publish_releases(folder: Path, server: Upstream, images: Registry) -> Mappi
     (folder / "digests.txt").write_text("".join(lines), encoding="utf-8")
 
     runtime = yaml.safe_load(lab_inventory.SETTINGS.read_text(encoding="utf-8"))["container_runtime_config"]
-    runtime["plugins"]["io.containerd.cri.v1.images"] = {"pinned_images": {"sandbox": _push(images, "pause")}}
+    sandbox = f"{IMAGES}/pause@{_push(images, 'pause').partition('@')[2]}"
+    runtime["plugins"]["io.containerd.cri.v1.images"] = {"pinned_images": {"sandbox": sandbox}}
     return {
         # The settings of the lab have other values than these defaults.
         "artifacts_source": "official",
