@@ -140,7 +140,8 @@ def test_login_of_a_mirror_stays_on_the_control_node(site: Site, web: web_server
     output = site.run(artifacts_source="mirror", artifacts_mirror=web.url.replace("://", "://user:s3cret@"))
     assert executions(output) == [0, 1]
     assert count_sent_bytes(output) > 0
-    assert len(web.requests) == len(FILES)
+    answered = [request for request, login in zip(web.requests, web.logins) if login and ".sha256" not in request]
+    assert sorted(answered) == [f"GET /{get_key(name)}" for name in FILES]
     assert read_installed(site) == FILES
 
 
