@@ -191,6 +191,8 @@ restart_node:
     hook_step: restart_nodes
     hosts: order.restart_nodes.hosts
     needs: run.has_after_host_hook
+  # Last, because a pod may need its node back, and a hook may bring an application up.
+  - {name: Wait for the applications that have moved, run: workers/await_moved, hosts: order.drain_nodes, needs: run.has_ready_applications}
 
 # Likewise.
 reboot_host:
@@ -216,6 +218,7 @@ reboot_host:
     needs: run.has_after_host_hook
   - {name: Record that the host is finished, run: reboot/finish, hosts: order.reboot_hosts.hosts, unless: cluster.has_window}
   - {name: Keep the next window from rebooting it again, run: reboot/finish_in_window, hosts: order.reboot_hosts.hosts, needs: cluster.has_window}
+  - {name: Wait for the applications that have moved, run: workers/await_moved, hosts: order.drain_nodes, needs: run.has_ready_applications}
 
 resume_reboot:
   - {name: Wait for the host of an interrupted run, run: reboot/resume, hosts: changes.resume_reboot}

@@ -19,6 +19,7 @@ from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._facts._cluster_topology import Topology
 from ..plugin_utils._common._run_files import _applications, _journal
 from ..plugin_utils._operations._pools import _update_plan
+from ..plugin_utils._report import _accept_downtime
 from ..plugin_utils._state._pki import _authority
 
 OBSERVABLE_STATES = ("present", "room", "initialized")
@@ -42,7 +43,7 @@ def merge_results(earlier: _api.Result, latest: _api.Result) -> _api.Result:
     """Merge the results of several executions. The latest one says what is still waited for."""
     result = dict(latest)
     result["changed"] = bool(earlier.get("changed") or latest.get("changed"))
-    for key in ("nodes", "evicted", "diff"):
+    for key in ("nodes", "evicted", "moved", "pending", "diff"):
         if key in earlier or key in latest:
             old_entries = earlier.get(key) or []
             new_entries = [entry for entry in latest.get(key) or [] if entry not in old_entries]
@@ -87,7 +88,20 @@ class ActionModule(_api.ApiAction):
         if arguments.get("state") in ("drained", "uncordoned"):
             # They read workloads and relabel pods, also in playbooks that update no RBAC rule.
             self.GROUP = _api.INSTALLER_GROUP
+        topology = _cluster_topology.find_topology(task_vars)
+        if topology and arguments.get("state") == "drained":
+            arguments.setdefault("accept_downtime", _applications.list_accepted(topology))
         result = self._run(arguments, task_vars)
+        if "pending" in result:
+            # Other pods may have been Pending for days.
+            touched = {*result.get("moved", ()), *result.get("kept", ())}
+            result["pending"] = [name for name in result["pending"] if name in touched]
+            _applications.note_pending(result["pending"])
+        if result.get("failed") and result.get("kept"):
+            advice = "To accept the downtime, name the application in accept_downtime."
+            if topology and "accept_downtime" not in self._task.args:
+                advice = _accept_downtime.advise(result["kept"], accepted=topology["accept_downtime"])
+            result["msg"] = f"{result['msg']}\n{advice}"
         downtime = result.get("downtime") or {}
         _applications.note_downtime(downtime)
         for name, reason in downtime.items():
@@ -97,7 +111,7 @@ class ActionModule(_api.ApiAction):
                 self.notes,
                 arguments,
                 reported=result.get("nodes") or (),
-                topology=_cluster_topology.find_topology(task_vars),
+                topology=topology,
             )
         return result
 

@@ -210,7 +210,7 @@ def _collect_run(arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> 
 
 
 class ActionModule(_base.LocalAction):
-    """Print the summary. Fail if the run has gone beyond its approved plan."""
+    """Print the summary. Fail if the run has gone beyond its approved plan, or an application has not returned."""
 
     BYPASS_HOST_LOOP = True
     ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {
@@ -229,5 +229,7 @@ class ActionModule(_base.LocalAction):
         self._display.display("\n".join(lines))
         if not run.is_check and (unapproved := _gate.describe_unapproved()):
             raise _base.Refused("\n".join([UNAPPROVED, *unapproved, AFTER_UNAPPROVED]))
+        if failure := _applications.read_failure():
+            raise _base.Refused(failure)
         further_steps = [step for step in run.then if step not in (REPAIR, AFTER_STOP)]
         return {"absent": sorted({*run.left_out, *run.lost}), "lines": lines, "next": further_steps}

@@ -11,8 +11,8 @@ short_description: Internal. Read which applications are ready, and which ones a
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Applications are Deployments, StatefulSets, DaemonSets, and ReplicaSets without a Deployment.
-  - The action plugin keeps the result for M(quorate.kubernetes.summary). If the API cannot be read, the summary says so, and the task does not fail.
+  - Applications are Deployments, StatefulSets, DaemonSets, ReplicaSets without a Deployment, and the objects for which operators run pods.
+  - The action plugin keeps the result for M(quorate.kubernetes.summary). That fails if an application has not returned.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
@@ -25,8 +25,15 @@ options:
     type: str
     choices:
       before: Before pods are stopped. Only the first such task of a run reads C(ready). In check mode, each one predicts C(downtime).
+      moved: After the uncordon of a batch. It waits for the applications in O(moved), and fails if one does not return.
       after: At the end of the run. It waits for the applications that were ready before.
     default: before
+  moved:
+    description:
+      - The applications whose pods a drain has evicted.
+    type: list
+    elements: str
+    default: []
   drained_nodes:
     description:
       - In place of O(drains), the batches as lists of names. Each node has the settings of the inventory.
@@ -39,13 +46,30 @@ options:
     elements: dict
   batches:
     description:
-      - For each batch, C(drained), C(last_replica) and C(surge) by the name of the node. The action plugin sets it.
+      - For each batch, C(drained) and the options of the drain, by the name of the node. The action plugin sets it.
     type: list
     elements: dict
     default: []
   wait_ready:
     description:
-      - The applications to wait for, as in C(ready). The action plugin sets it.
+      - The applications to wait for, with their ready and wanted pods, as in C(ready). The action plugin sets it.
+    type: dict
+    default: {}
+  accept_downtime:
+    description:
+      - Patterns for the applications whose downtime is accepted. The action plugin sets it.
+    type: list
+    elements: str
+    default: []
+  abandoned_nodes:
+    description:
+      - Nodes that leave with their volumes. The run accepts the downtime of each application that has a pod with such a volume.
+    type: list
+    elements: str
+    default: []
+  absent_nodes:
+    description:
+      - The nodes that are out for maintenance. An application may wait for them. The action plugin sets it.
     type: list
     elements: str
     default: []
@@ -53,7 +77,7 @@ options:
     description:
       - Seconds to wait for them.
     type: int
-    default: 60
+    default: 300
 """
 
 EXAMPLES = r"""
@@ -61,52 +85,28 @@ EXAMPLES = r"""
 """
 
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ..module_utils import _module
-from ..module_utils._kubernetes import _client, _downtime, _replicas, _surge, _volumes
+from ..module_utils._kubernetes import _applications, _client, _downtime, _replicas, _surge, _volumes
+from ..module_utils._kubernetes._applications import list_objects
 from ..module_utils._kubernetes._model import KubernetesObject
 from ..module_utils._kubernetes._replicas import Workload
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
-    "moment": {"type": "str", "choices": ["before", "after"], "default": "before"},
+    "moment": {"type": "str", "choices": ["before", "moved", "after"], "default": "before"},
+    "moved": {"type": "list", "elements": "str", "default": []},
     "drained_nodes": {"type": "list", "elements": "list"},
     "drains": {"type": "list", "elements": "dict"},
     "batches": {"type": "list", "elements": "dict", "default": []},
-    "wait_ready": {"type": "list", "elements": "str", "default": []},
-    "wait_timeout": {"type": "int", "default": 60},
+    "wait_ready": {"type": "dict", "default": {}},
+    "accept_downtime": {"type": "list", "elements": "str", "default": []},
+    "abandoned_nodes": {"type": "list", "elements": "str", "default": []},
+    "absent_nodes": {"type": "list", "elements": "str", "default": []},
+    "wait_timeout": {"type": "int", "default": 300},
 }
-
-POLL_SECONDS = 1.0
-
-
-def list_objects(client: _client.Client, resource: _client.Resource, *, labels: str = "") -> Iterator[dict[str, Any]]:
-    """Yield the objects of all namespaces, without their largest part."""
-    for item in _client.iterate_objects(client, resource.path(), query={"labelSelector": labels}):
-        item["metadata"].pop("managedFields", None)
-        yield item
-
-
-def read_workloads(client: _client.Client) -> dict[Workload, KubernetesObject]:
-    workloads: dict[Workload, KubernetesObject] = {}
-    for kind, resource in _replicas.RESOURCES.items():
-        labels = f"!{_replicas.TEMPLATE_HASH}" if kind == "ReplicaSet" else ""
-        for workload in list_objects(client, resource, labels=labels):
-            template = workload["spec"]["template"]
-            workload["spec"]["template"] = {"spec": {"nodeName": template["spec"].get("nodeName")}}
-            workloads[Workload(kind, workload["metadata"]["namespace"], workload["metadata"]["name"])] = workload
-    return workloads
-
-
-def list_ready(workloads: Mapping[Workload, KubernetesObject]) -> list[str]:
-    names = []
-    for name, workload in workloads.items():
-        ready, wanted = _replicas.count_replicas(workload)
-        if ready >= wanted > 0:
-            names.append(str(name))
-    return sorted(names)
 
 
 def read_exposed_pods(
@@ -153,32 +153,35 @@ def predict_downtime(
     return reasons
 
 
-def await_ready(client: _client.Client, names: Iterable[str], *, seconds: float) -> list[str]:
-    """Wait for applications, and describe those that are still not ready. Deleted ones do not count."""
-    deadline = time.monotonic() + seconds
-    workloads = read_workloads(client)
-    pending = {name: workloads.get(name) for name in map(Workload.parse, names)}
-    while True:
-        lines = {}
-        for name, workload in pending.items():
-            ready, wanted = _replicas.count_replicas(workload) if workload else (0, 0)
-            if ready < wanted:
-                lines[name] = f"{name}: {ready} of {wanted} pods are ready"
-        if not lines or time.monotonic() >= deadline:
-            return list(lines.values())
-        time.sleep(POLL_SECONDS)
-        pending = {name: client.get(name.path) for name in lines}
+def await_ready(client: _client.Client, parameters: Mapping[str, Any]) -> dict[str, Any]:
+    seconds, is_last = _client.read_wait_part(parameters)
+    try:
+        shortage = _applications.await_return(
+            client,
+            parameters["wait_ready"],
+            seconds=seconds,
+            accepted=parameters["accept_downtime"],
+            absent_nodes=parameters["absent_nodes"],
+        )
+    except _client.KubernetesError as error:
+        if is_last or not error.is_transient:
+            raise
+        return {"waiting": [str(error)]}
+    waiting = [f"{name}: {state}" for name, state in shortage.missing.items()]
+    return {"waiting": waiting, "missing": shortage.missing, "tolerated": shortage.tolerated}
 
 
 def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
     """Do the work of the module, and return its result."""
     client = _client.build_module_client(parameters)
-    if parameters["moment"] == "after":
-        seconds, _is_last = _client.read_wait_part(parameters)
-        return {"waiting": await_ready(client, parameters["wait_ready"], seconds=seconds)}
-    workloads = read_workloads(client)
-    downtime = predict_downtime(client, workloads, parameters["batches"]) if parameters["batches"] else {}
-    return {"ready": list_ready(workloads), "downtime": downtime}
+    if parameters["moment"] != "before":
+        return await_ready(client, parameters)
+    workloads = _applications.read_workloads(client)
+    abandoned = _applications.list_abandoned(client, parameters["abandoned_nodes"])
+    accepted = {"accept_downtime": [*parameters["accept_downtime"], *abandoned]}
+    batches = [{name: {**node, **accepted} for name, node in batch.items()} for batch in parameters["batches"]]
+    downtime = predict_downtime(client, workloads, batches) if batches else {}
+    return {"ready": _applications.count_running(client, workloads), "downtime": downtime, "abandoned": abandoned}
 
 
 def main() -> None:

@@ -86,6 +86,10 @@ options:
         description:
           - Internal. Replaces O(surge) for this node.
         type: bool
+      leaving:
+        description:
+          - Internal. The node leaves the cluster, so the drain keeps a last ready pod that no other node takes.
+        type: bool
   state:
     description:
       - What to do with the nodes.
@@ -175,14 +179,15 @@ options:
   last_replica:
     description:
       - What a drain does with the last ready pod of a Deployment, StatefulSet or ReplicaSet that has several replicas and no PodDisruptionBudget.
-      - The wait takes at most half of O(wait_timeout). It ends early only if no other pod can become ready, for example because no other node suits it.
+      - If another pod could start but does not become ready, the last ready pod stays, and the drain fails after O(wait_timeout).
+      - If none can start, as for lack of room, the wait takes at most half of O(wait_timeout). It ends early if no other node suits the pod.
       - The other pod has to be ready for the C(minReadySeconds) of its workload.
       - Drains that run at the same time protect these pods only if they run on the same host.
     type: str
     choices:
-      wait: Waits until another pod is ready. If none is, evicts the pod, and names the workload in RV(downtime). Fails if the others cannot pull its image.
-      stop: Waits likewise. If no other pod is ready then, the drain fails.
-      evict: Does not wait, like C(kubectl drain).
+      wait: Waits until another pod is ready. If none can start before this one ends, evicts the pod, and names the workload in RV(downtime).
+      stop: Waits likewise. If no other pod can start, the drain fails too.
+      evict: Does not wait, like C(kubectl drain). O(surge) has no effect then.
     default: wait
   surge:
     description:
@@ -191,7 +196,14 @@ options:
       - A PodDisruptionBudget that allows no eviction at all, such as one with C(maxUnavailable) of 0, still blocks the drain.
       - The old pod is taken out of its ReplicaSet meanwhile. A drain that fails puts it back, and so does O(state=uncordoned).
     type: bool
-    default: false
+    default: true
+  accept_downtime:
+    description:
+      - Workloads whose last ready pod is evicted without a wait, as C(NAMESPACE/NAME). C(*) stands for any text.
+      - After a playbook of the collection, the default is the variable C(cluster_accept_downtime).
+    type: list
+    elements: str
+    default: []
   waited:
     description:
       - Internal. Seconds that earlier executions of the task have taken. The action plugin sets it.
@@ -279,6 +291,21 @@ downtime:
   returned: when O(state=drained), except in check mode
   type: dict
   sample: {StatefulSet shop/database: it has one replica}
+kept:
+  description: The workloads whose last ready pod has stayed, because no other one became ready.
+  returned: when O(state=drained), except in check mode
+  type: list
+  elements: str
+moved:
+  description: Internal. The applications whose pods were evicted.
+  returned: when O(state=drained), except in check mode
+  type: list
+  elements: str
+pending:
+  description: Internal. Those of RV(moved) and RV(kept) that had a pod for which no other node had room.
+  returned: when O(state=drained), except in check mode
+  type: list
+  elements: str
 listed_pods:
   description: Internal. The UIDs of the pods that the nodes had right after the cordon. The action plugin removes it.
   returned: when O(state=drained), except in check mode
@@ -326,6 +353,7 @@ _DRAIN_OPTIONS: dict[str, Any] = {
     "force": {"type": "bool"},
     "last_replica": {"type": "str", "choices": ["wait", "stop", "evict"]},
     "surge": {"type": "bool"},
+    "leaving": {"type": "bool"},
 }
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
@@ -365,7 +393,8 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "delete_emptydir_data": {"type": "bool", "default": False},
     "force": {"type": "bool", "default": False},
     "last_replica": {"type": "str", "choices": ["wait", "stop", "evict"], "default": "wait"},
-    "surge": {"type": "bool", "default": False},
+    "surge": {"type": "bool", "default": True},
+    "accept_downtime": {"type": "list", "elements": "str", "default": []},
     "waited": {"type": "float", "default": 0},
     "listed_pods": {"type": "list", "elements": "str"},
     "uncordon_on_failure": {"type": "bool", "default": False},

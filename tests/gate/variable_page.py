@@ -36,7 +36,7 @@ SUBJECTS = {
     "Clouds and pools": "cluster_cloud_provider cluster_pools node_metadata_addresses pools_* addons_cloud_*",
     "Metrics and logs": "monitoring_* log_shipper_* node_journald_config",
     "Health checks": "status_* smoke_test_* diagnose_*",
-    "Upgrades and reboots": "upgrade_* reboot_* cluster_window_* maintenance_*",
+    "Upgrades and reboots": "upgrade_* reboot_* cluster_window_* cluster_accept_downtime maintenance_*",
     "Adopting a kubeadm cluster": "adopt_*",
     "Removing hosts": "remove_* reset_* cluster_lost_hosts cluster_start_empty",
     "Teams and pipelines": "cluster_plan_* cluster_hooks cluster_history_length cluster_allow_outdated_checkout cluster_lock_* pki_allow_workspace",

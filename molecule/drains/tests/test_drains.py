@@ -182,9 +182,9 @@ def test_minor_upgrade(measure: Measure, inventory: Path, api: Api) -> None:
     assert read_section(run, WERE_DOWN) == read_section(run, ARE_DOWN) == set(), run.last_lines
 
 
-def test_preview_of_a_reboot_names_the_single_replica(reader: Reader) -> None:
-    run = reader.with_variables(workers_drain_surge=False).follow("drain-preview")
-    assert read_section(run, WOULD_BE_DOWN) == {"one"}, run.last_lines
+def test_preview_of_a_reboot_names_no_application(reader: Reader) -> None:
+    run = reader.follow("drain-preview")
+    assert read_section(run, WOULD_BE_DOWN) == set(), run.last_lines
 
 
 def test_reboot_of_all_hosts(measure: Measure, inventory: Path, addresses: Mapping[str, str]) -> None:
@@ -206,7 +206,33 @@ def test_kubectl_drain_takes_all_applications_down(measure: Measure, kubectl: Ca
     assert client.failures
 
 
-def test_application_that_no_node_takes_again_is_named(
+def test_last_pod_stays_while_no_new_one_can_start(
+    inventory: Path, workload: Workload, kubectl: Callable[..., str], api: Api
+) -> None:
+    def in_namespace(*arguments: str) -> str:
+        return kubectl(*arguments, f"--namespace={NAMESPACE}")
+
+    in_namespace("create", "configmap", "settings")
+    application = build_application("fragile", kind="Deployment", replicas=1)
+    application["spec"]["template"]["spec"]["containers"][0]["envFrom"] = [{"configMapRef": {"name": "settings"}}]
+    workload.apply(json.dumps(application))
+    in_namespace("rollout", "status", "deployment/fragile")
+    [pod] = api.get(PODS, query={"labelSelector": "shop=fragile"})["items"]
+    node = pod["spec"]["nodeName"]
+    in_namespace("delete", "configmap", "settings")
+
+    options = (REBOOT_ALL, f"--limit={node}", "--extra-vars=workers_drain_timeout=90")
+    stopped = run_playbook("reboot", *options, inventory=inventory)
+    accept = f"cluster_accept_downtime={NAMESPACE}/fragile"
+    assert (stopped.code, accept in stopped.flat_output) == (2, True), stopped.last_lines
+    assert is_ready(api.get(f"{PODS}/{pod['metadata']['name']}"))
+    with PowerSupply([node]):
+        run = assert_ok(run_playbook("reboot", *options, "-e", accept, inventory=inventory))
+    assert read_section(run, ARE_DOWN) == {"fragile"}, run.last_lines
+    in_namespace("delete", "deployment/fragile")
+
+
+def test_application_that_no_node_takes_again_fails_the_run(
     inventory: Path, workload: Workload, kubectl: Callable[..., str]
 ) -> None:
     kubectl("label", "node", "w2", "disk=fast", "--overwrite")
@@ -217,8 +243,8 @@ def test_application_that_no_node_takes_again_is_named(
     preview = assert_ok(run_playbook("remove", "--check", "--extra-vars=remove_hosts=w2", inventory=inventory))
     assert read_section(preview, WOULD_BE_DOWN) == {"lost"}, preview.last_lines
     with PowerSupply(["w2"]):
-        run = assert_ok(run_playbook("reboot", REBOOT_ALL, "--limit=w2", inventory=inventory))
-    assert read_section(run, WERE_DOWN) == read_section(run, ARE_DOWN) == {"lost"}, run.last_lines
+        run = run_playbook("reboot", REBOOT_ALL, "--limit=w2", "-e", "workers_drain_timeout=90", inventory=inventory)
+    assert (run.code, f"{NAMESPACE}/lost: 0 of 2 pods are ready" in run.flat_output) == (2, True), run.last_lines
 
 
 def describe_pool(pools: Pools, **settings: Any) -> str:

@@ -40,8 +40,8 @@ from tests.cluster.workload import Workload
 
 KUBERNETES = lab_versions.DEFAULT["kubernetes"]
 ETCD = lab_versions.ETCD[lab_versions.minor(KUBERNETES)]
-# For the summary, a master reads the applications before the first drain and after the last one.
-APPLICATION_READS = 2
+# A master reads the applications before the first drain, after that of each of the five nodes, and at the end.
+APPLICATION_READS = 7
 MAX_MODULES = 30 + APPLICATION_READS
 # Caches of file digests. Check mode updates them too.
 CACHE_FILES = ("/var/lib/quorate/digests.json", "/var/lib/quorate/artifact_digests.json")

@@ -13,7 +13,9 @@ from . import _drain_plan, _placement, _replica_guard, _replicas, _surge
 from ._model import KubernetesObject
 
 Batch = Mapping[str, Mapping[str, Any]]
-"""Nodes that lose their pods together. Each has C(drained), and the options C(last_replica) and C(surge)."""
+"""Nodes that lose their pods together. Each has C(drained), and the fields of L(_replica_guard.GuardOptions)."""
+
+WOULD_STOP = "The run would stop before that"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,30 +49,34 @@ def find_common_batch(ready: Sequence[KubernetesObject], batch_by_node: Mapping[
 def predict(application: Application, batch: Batch, *, nodes: Sequence[KubernetesObject], now: float) -> str:
     """Return why an application will have no ready pod. Empty if it will always have one."""
     pod = application.ready[0]
-    options = batch[pod["spec"]["nodeName"]]
-    if not options["drained"]:
+    entry = batch[pod["spec"]["nodeName"]]
+    if not entry["drained"]:
         return "its pods are stopped without a drain"
 
+    options = _replica_guard.GuardOptions.select(entry)
     budgets = [budget for budget in application.budgets if _drain_plan.covers(budget, pod)]
     if budgets and not _allow_all_evictions(budgets, len(application.ready)):
         return ""
+    name = _replicas.find_workload(pod)
+    if consent := options.explain_consent(name) if name else "":
+        return consent
 
     if application.workload["spec"]["replicas"] == 1:
         claims = application.claims.get(pod["metadata"]["name"], ())
-        if gap := _surge.explain_gap(application.workload, pod, claims, is_requested=options["surge"]):
+        if gap := _surge.explain_gap(application.workload, pod, claims, is_requested=options.surge):
             obstacle = _explain_immovable(application, pod, leaving=batch, nodes=nodes)
-            return f"it has one replica, and {obstacle}" if obstacle else gap
+            reason = f"it has one replica, and {obstacle}" if obstacle else gap
+            return f"{reason}. {WOULD_STOP}" if obstacle and options.leaving and not budgets else reason
         if _surge.would_evade(budgets, pod):
             return _replica_guard.BY_BUDGET
     elif budgets:
         return _replica_guard.BY_BUDGET
-    elif options["last_replica"] == _replica_guard.EVICT:
-        return _replica_guard.BY_SETTING
 
-    reason = _explain_no_replacement(application, leaving=batch, nodes=nodes, now=now)
-    if reason and options["last_replica"] == _replica_guard.STOP and not budgets:
-        return f"{reason}. The run would stop before that"
-    return reason
+    stall = _find_stall(application, leaving=batch, nodes=nodes, now=now)
+    if not stall:
+        return ""
+    stops = not stall.obstacle or (options.stops_at(stall.obstacle) and not budgets)
+    return f"{stall.reason}. {WOULD_STOP}" if stops else stall.reason
 
 
 def _allow_all_evictions(budgets: Sequence[KubernetesObject], count: int) -> bool:
@@ -78,15 +84,14 @@ def _allow_all_evictions(budgets: Sequence[KubernetesObject], count: int) -> boo
     return len(budgets) == 1 and (budgets[0].get("status") or {}).get("disruptionsAllowed", 0) >= count
 
 
-def _explain_no_replacement(
+def _find_stall(
     application: Application, *, leaving: Collection[str], nodes: Sequence[KubernetesObject], now: float
-) -> str:
+) -> Optional[_replicas.Stall]:
     # The last ready pod is not evicted, so only one of the others can take over.
     if len(application.ready) == 1 and application.workload["spec"]["replicas"] > 1:
-        stall = _replicas.find_stall(application.workload, application.others, now=now)
-        return stall.reason if stall else ""
+        return _replicas.find_stall(application.workload, application.others, now=now)
     reasons = [_explain_immovable(application, pod, leaving=leaving, nodes=nodes) for pod in application.ready]
-    return reasons[0] if all(reasons) else ""
+    return _replicas.Stall(reasons[0], obstacle=_replicas.NO_NODE) if all(reasons) else None
 
 
 def _explain_immovable(
@@ -95,7 +100,7 @@ def _explain_immovable(
     """Return why no other node takes a pod."""
     candidates = [node for node in nodes if node["metadata"]["name"] not in leaving and _placement.accepts(node, pod)]
     if not candidates or _placement.bypasses_scheduler(application.workload):
-        return "no other node takes its pods"
+        return _replica_guard.NO_OTHER_NODE
     for claim in application.claims.get(pod["metadata"]["name"], ()):
         volume = application.volumes.get(claim["spec"].get("volumeName", ""))
         if not any(_placement.has_volume(node, volume) for node in candidates):

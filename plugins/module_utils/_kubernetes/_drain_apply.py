@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Optional
 
-from . import _client, _drain_plan, _readiness, _replica_guard, _replicas
+from . import _applications, _client, _drain_plan, _readiness, _replica_guard, _replicas
 
 POLL_SECONDS = 0.25
 SLOW_POLL_SECONDS = 1.0
@@ -30,6 +30,7 @@ class Drainer:
 
     Attributes:
         downtime: why the last ready pod of a workload was evicted, by the name of the workload.
+        moved: the names of the applications whose pods were evicted.
         listed: the UIDs of the pods that were on the nodes right after the cordon; None until then. Other pods stay.
         latecomers: the decisions about these other pods, at the last look.
     """
@@ -48,6 +49,8 @@ class Drainer:
         self._grace_period = grace_period
         self._guard = guard
         self.downtime: dict[str, str] = {}
+        self.moved: set[str] = set()
+        self._kept: dict[str, str] = {}
         self.listed = None if listed is None else frozenset(listed)
         self.latecomers: list[_drain_plan.PodDecision] = []
         self._pods: dict[str, Mapping[str, Any]] = {}
@@ -59,6 +62,20 @@ class Drainer:
     def evicted(self) -> list[str]:
         """Pods whose eviction was accepted."""
         return sorted(self._accepted.values())
+
+    @property
+    def kept(self) -> list[str]:
+        """The workloads whose last ready pod had to stay, at the last look."""
+        return sorted(name for uid, name in self._kept.items() if uid in self._pods)
+
+    def list_pending(self) -> list[str]:
+        """Return the applications that have a pod for which no node has room."""
+        names = set()
+        for pod in _applications.list_unscheduled_pods(self._client):
+            name = str(_applications.find_application(pod) or "")
+            if name and name not in names and self._guard.lacks_room(pod):
+                names.add(name)
+        return sorted(names)
 
     def decide(self, nodes: Sequence[Mapping[str, Any]]) -> list[_drain_plan.PodDecision]:
         """Decide what happens to each pod on the nodes."""
@@ -173,6 +190,9 @@ class Drainer:
     def _evict_unless_held(self, decision: _drain_plan.PodDecision) -> None:
         pod = self._pods[decision.uid]
         with self._guard.judge(pod) as eviction:
+            self._kept.pop(decision.uid, None)
+            if eviction.is_last_replica:
+                self._kept[decision.uid] = str(_replicas.find_workload(pod))
             if eviction.hold:
                 self._attempts[decision.uid] = _Attempts(due=time.monotonic() + SLOW_POLL_SECONDS, cause=eviction.hold)
                 return
@@ -197,6 +217,8 @@ class Drainer:
         else:
             self._attempts.pop(decision.uid, None)
             self._accepted[decision.uid] = decision.pod
+            if application := _applications.find_application(self._pods[decision.uid]):
+                self.moved.add(str(application))
 
     def _list_pods(self, nodes: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
         return list_pods_on_nodes(self._client, _index_by_name(nodes))

@@ -8,6 +8,7 @@ It cordons the nodes, and C(_drain_apply) evicts their pods.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import time
 from collections.abc import Mapping
@@ -84,23 +85,42 @@ def drain_nodes(nodes: _node_apply.NodeEditor) -> dict[str, Any]:
         if waiting and nodes.is_last_call and (overtime := _compute_overtime(nodes, drainer, remaining)):
             deadline = time.monotonic() + overtime
             waiting = nodes.wait(drain_round, timeout=overtime)
+    except _replica_guard.LastReplicaError as error:
+        message = " ".join([str(error), *_clean_up_after_failure(nodes, drainer)])
+        return {
+            **_describe_evictions(nodes, drainer),
+            "failed": True,
+            "msg": message,
+            "kept": [str(error.workload)],
+            "waiting": [],
+        }
     except (_client.KubernetesError, _node_plan.NodeError) as error:
         # Also after a refusal: a killed run may have left the node cordoned.
-        if problems := _clean_up_after_failure(nodes):
+        if problems := _clean_up_after_failure(nodes, drainer):
             raise _node_plan.NodeError(f"{error} {problems[0]}") from error
         raise
+    pending: list[str] = []
+    # Before the uncordon, which makes room. It only advises later drains, so it must not fail this one.
+    with contextlib.suppress(_client.KubernetesError):
+        pending = drainer.list_pending()
     if waiting and nodes.is_last_call:
-        waiting = [*_clean_up_after_failure(nodes), *waiting]
+        waiting = [*_clean_up_after_failure(nodes, drainer), *waiting]
     volumes = {} if waiting else _volume_detach.await_detach(nodes, timeout=deadline - time.monotonic())
     return {
-        **_node_plan.build_result(nodes.done, pods=drainer.evicted),
+        **_describe_evictions(nodes, drainer),
         "left": sorted({*at_start.get("left", ()), *_drain_plan.describe_ignored(drainer.latecomers)}),
         "daemonset_pods": at_start.get("daemonset_pods", []),
-        "downtime": drainer.downtime,
+        "kept": drainer.kept,
+        "pending": pending,
         "listed_pods": None if drainer.listed is None else sorted(drainer.listed),
         "waiting": waiting,
         **volumes,
     }
+
+
+def _describe_evictions(nodes: _node_apply.NodeEditor, drainer: _drain_apply.Drainer) -> dict[str, Any]:
+    result = _node_plan.build_result(nodes.done, pods=drainer.evicted)
+    return {**result, "downtime": drainer.downtime, "moved": sorted(drainer.moved)}
 
 
 def _compute_overtime(
@@ -139,10 +159,11 @@ def put_back_released_pods(nodes: _node_apply.NodeEditor) -> list[str]:
     return _surge.put_back(nodes.client, pods)
 
 
-def _clean_up_after_failure(nodes: _node_apply.NodeEditor) -> list[str]:
+def _clean_up_after_failure(nodes: _node_apply.NodeEditor, drainer: _drain_apply.Drainer) -> list[str]:
     """Put released pods back, and uncordon the nodes if the task asks for that. Return why that has failed too."""
     uncordons = nodes.options["uncordon_on_failure"]
-    surges = any(options.surge for options in _read_options(nodes, _replica_guard.GuardOptions).values())
+    has_begun = drainer.listed is not None
+    surges = has_begun and any(options.surge for options in _read_options(nodes, _replica_guard.GuardOptions).values())
     if not uncordons and not surges:
         return []
     warnings: list[str] = []
@@ -176,7 +197,8 @@ def _read_options(nodes: _node_apply.NodeEditor, kind: type[Options]) -> dict[st
     options = {}
     for node in nodes.wanted:
         own = {name: value for name, value in entries.get(node.name, {}).items() if value is not None}
-        options[node.name] = kind(**{name: own.get(name, nodes.options[name]) for name in names})
+        values = {**nodes.options, **own}
+        options[node.name] = kind(**{name: values[name] for name in names if name in values})
     return options
 
 

@@ -11,9 +11,10 @@ import errno
 import socket
 import time
 from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from .._timestamp import parse_api_time
-from . import _client, _drain_plan, _node_plan, _placement, _replicas, _surge, _volumes
+from . import _client, _drain_plan, _node_plan, _placement, _pod_events, _readiness, _replicas, _surge, _volumes
 from ._model import KubernetesObject
 
 WAIT = "wait"
@@ -22,6 +23,8 @@ EVICT = "evict"
 
 BY_BUDGET = "its PodDisruptionBudget allows that"
 BY_SETTING = "workers_drain_last_replica is evict"
+BY_CONSENT = "you have accepted its downtime"
+NO_OTHER_NODE = "no other node takes its pods"
 
 CONFIRM_SECONDS = 3
 """Controllers and the scheduler need a moment to react, so one look does not show that no replacement comes."""
@@ -36,10 +39,40 @@ class GuardOptions:
     Attributes:
         last_replica: L(WAIT), L(STOP) or L(EVICT).
         surge: whether the only pod of a Deployment is replaced before its eviction.
+        leaving: whether the node leaves the cluster, so that no pod can return to it.
+        accept_downtime: patterns for the workloads that are not protected.
     """
 
     last_replica: str = WAIT
-    surge: bool = False
+    surge: bool = True
+    leaving: bool = False
+    accept_downtime: Sequence[str] = ()
+
+    @classmethod
+    def select(cls, values: Mapping[str, Any]) -> GuardOptions:
+        """Take the options out of a mapping that has other keys too."""
+        return cls(**{field.name: values[field.name] for field in dataclasses.fields(cls) if field.name in values})
+
+    def explain_consent(self, name: _replicas.Workload) -> str:
+        """Return why the last ready pod of a workload goes without a wait. Empty if it is protected."""
+        if name.matches(self.accept_downtime):
+            return BY_CONSENT
+        return BY_SETTING if self.last_replica == EVICT else ""
+
+    def stops_at(self, obstacle: str) -> bool:
+        """Return whether a pod stays although its replacement cannot start before it ends."""
+        return self.last_replica == STOP or (self.leaving and obstacle == _replicas.NO_NODE)
+
+
+class LastReplicaError(_node_plan.NodeError):
+    """The drain stops, because it would end a workload."""
+
+    def __init__(self, name: _replicas.Workload, reason: str) -> None:
+        super().__init__(
+            f"The drain has stopped before the last ready replica of {name}, because {reason}. "
+            "Remove the cause and run again."
+        )
+        self.workload = name
 
 
 @dataclasses.dataclass(frozen=True)
@@ -49,10 +82,12 @@ class EvictionDecision:
     Attributes:
         hold: why it has to stay; empty if it may be evicted.
         downtime: why its eviction leaves its workload without a ready pod; empty if it does not.
+        is_last_replica: whether it stays because its workload has no other ready pod.
     """
 
     hold: str = ""
     downtime: str = ""
+    is_last_replica: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -87,7 +122,7 @@ class ReplicaGuard:
         Args:
             client: the client of the API.
             options: those of each node that is drained, by its name.
-            seconds: how long the drain waits for replacements.
+            seconds: how long the drain waits for a replacement that cannot start, as for lack of room.
             since: when the drain began, in seconds since the epoch.
         """
         self._client = client
@@ -110,6 +145,10 @@ class ReplicaGuard:
                 yield self._judge(name, workload, uid=pod["metadata"]["uid"], options=options)
             else:
                 yield EvictionDecision(hold=f"another drain works on {name}")
+
+    def lacks_room(self, pod: KubernetesObject) -> bool:
+        """Return whether the scheduler refuses a pod, although another node suits it."""
+        return _replicas.is_unschedulable(pod) and not self._is_unplaceable(pod)
 
     def _read_workload(self, name: _replicas.Workload, options: GuardOptions) -> KubernetesObject | None:
         """Return a workload, unless its pods are to end anyway."""
@@ -152,20 +191,20 @@ class ReplicaGuard:
         return self._await_availability(last) if has_fresh_replica else self._judge_last_replica(last)
 
     def _judge_last_replica(self, last: _LastReplica) -> EvictionDecision:
+        if consent := last.options.explain_consent(last.name):
+            return EvictionDecision(downtime=consent)
         if _replicas.get_released_hash(last.pod):
             return self._await_replacement(last)
         if last.workload["spec"]["replicas"] == 1:
             return self._start_replacement(last)
         if last.budgets:
             return EvictionDecision(downtime=BY_BUDGET)
-        if last.options.last_replica == EVICT:
-            return EvictionDecision(downtime=BY_SETTING)
         return self._await_replacement(last)
 
     def _await_availability(self, last: _LastReplica) -> EvictionDecision:
         """Another pod is ready, but not yet for C(minReadySeconds). So the eviction is no downtime in any case."""
-        is_guarded = not last.budgets and last.options.last_replica != EVICT
-        if self._is_time_over() or not (is_guarded or _replicas.get_released_hash(last.pod)):
+        is_guarded = not last.budgets or _replicas.get_released_hash(last.pod)
+        if self._is_time_over() or not is_guarded or last.options.explain_consent(last.name):
             return EvictionDecision()
         return EvictionDecision(
             hold=f"it stays until another pod of {last.name} has been ready for its minReadySeconds"
@@ -204,39 +243,66 @@ class ReplicaGuard:
     def _start_replacement(self, last: _LastReplica) -> EvictionDecision:
         claims = _surge.read_claims(self._client, last.pod) if last.options.surge else []
         gap = _surge.explain_gap(last.workload, last.pod, claims, is_requested=last.options.surge)
+        if gap and not last.options.leaving:
+            return EvictionDecision(downtime=gap)
+        if _placement.bypasses_scheduler(last.workload) or self._is_unplaceable(last.pod):
+            return _give_up(last, NO_OTHER_NODE, obstacle=_replicas.NO_NODE)
         if gap:
             return EvictionDecision(downtime=gap)
-        if _surge.would_evade(last.budgets, last.pod):
+        # With a budget, the pod may have been put back because a quota forbids the second one.
+        if _surge.would_evade(last.budgets, last.pod) or (last.budgets and self._is_time_over()):
             return EvictionDecision(downtime=BY_BUDGET)
-        if self._is_time_over():
-            return _give_up(last, "no second pod could be started in time")
         try:
             _surge.release(self._client, last.pod)
         except _client.KubernetesError as error:
             reason = f"its pod cannot be taken out of its ReplicaSet: {error}"
-            return EvictionDecision(hold=reason) if error.is_transient else _give_up(last, reason)
+            return _hold_last_replica(last.name, reason) if error.is_transient else _give_up(last, reason)
         return _hold_last_replica(last.name)
 
     def _await_replacement(self, last: _LastReplica) -> EvictionDecision:
-        now = time.time()
-        unplaceable = [pod["metadata"]["name"] for pod in last.others if self._is_unplaceable(pod)]
-        stall = _replicas.find_stall(last.workload, last.others, now=now, unplaceable=unplaceable)
-        if self._is_time_over():
-            if last.budgets and not last.others:
-                # A budget takes the number of replicas from the controllers of its pods. Without one, it allows nothing.
+        """Hold the pod until the drain times out, unless its replacement cannot start before it ends."""
+        pending = filter(_replicas.is_unschedulable, last.others)
+        unplaceable = [pod["metadata"]["name"] for pod in pending if self._is_unplaceable(pod)]
+        stall = _replicas.find_stall(last.workload, last.others, now=time.time(), unplaceable=unplaceable)
+        is_hopeless = self._is_confirmed(last.name, stall)
+        if not is_hopeless and not self._is_time_over():
+            return _hold_last_replica(last.name, stall.reason if stall else self._explain_others(last))
+
+        if stall and stall.obstacle:
+            if not last.others:
+                # A ReplicaSet retries at once only if a pod of its own ends. And a budget takes the number of replicas
+                # from the controllers of its pods: without one, it allows nothing.
                 _surge.put_back(self._client, [last.pod])
-            late = f"no other pod became ready within {self._seconds:g} s, which is half of the timeout of the drain"
-            return _give_up(last, stall.reason if stall else late)
+            return _give_up(last, stall.reason, obstacle=stall.obstacle)
+        if claim := self._find_contested_claim(last):
+            return _give_up(last, f"only one node can use its PVC {claim}")
+        reason = "; ".join(filter(None, [stall.reason if stall else "", self._explain_others(last)]))
+        if is_hopeless:
+            raise LastReplicaError(last.name, reason)
+        return _hold_last_replica(last.name, reason)
+
+    def _is_confirmed(self, name: _replicas.Workload, stall: _replicas.Stall | None) -> bool:
+        """Return whether a stall has been final for L(CONFIRM_SECONDS)."""
         if not stall or not stall.is_final:
-            self._stuck_since.pop(last.name, None)
-        elif now >= self._stuck_since.setdefault(last.name, now) + CONFIRM_SECONDS:
-            return _give_up(last, stall.reason)
-        return _hold_last_replica(last.name, stall)
+            self._stuck_since.pop(name, None)
+            return False
+        now = time.time()
+        return now >= self._stuck_since.setdefault(name, now) + CONFIRM_SECONDS
+
+    def _explain_others(self, last: _LastReplica) -> str:
+        """Return why another pod is not ready. Events are costly to read, so they count only after a long wait."""
+        pods = [pod for pod in last.others if not pod["metadata"].get("deletionTimestamp")][:1]
+        warnings = _pod_events.read_warnings(self._client, pods) if self._is_time_over() else {}
+        return "".join(_readiness.describe_pod_problems(pods, warnings=warnings))
+
+    def _find_contested_claim(self, last: _LastReplica) -> str:
+        """Return a claim of the pod that keeps its other replicas from starting on another node."""
+        own = _surge.read_claims(self._client, last.pod)
+        wanted = {claim["metadata"]["name"] for pod in last.others for claim in _surge.read_claims(self._client, pod)}
+        return _surge.find_exclusive_claim(claim for claim in own if claim["metadata"]["name"] in wanted)
 
     def _is_unplaceable(self, pod: KubernetesObject) -> bool:
-        """Return whether a pending pod stays so, whichever pods end and whichever nodes recover."""
-        if not _replicas.is_unschedulable(pod):
-            return False
+        """Return whether no other node takes such a pod, whichever pods end and whichever nodes recover."""
         try:
             return not self._has_suitable_node(pod) and not self._client.get(AUTOSCALER_STATUS)
         except _client.KubernetesError as error:
@@ -260,9 +326,9 @@ class ReplicaGuard:
 
     def _may_open(self, node: KubernetesObject, pod: KubernetesObject) -> bool:
         """Return whether no cordon keeps a pod from a node for good. Another run may be about to uncordon its node."""
-        if not node["spec"].get("unschedulable") or _placement.tolerates_cordon(pod):
-            return True
-        return node["metadata"]["name"] not in self._options and _is_cordoned_by_run(node)
+        if node["metadata"]["name"] in self._options:
+            return False
+        return not node["spec"].get("unschedulable") or _placement.tolerates_cordon(pod) or _is_cordoned_by_run(node)
 
     def _is_time_over(self) -> bool:
         return time.time() >= self._since + self._seconds
@@ -273,28 +339,16 @@ def _is_cordoned_by_run(node: KubernetesObject) -> bool:
     return bool(node["spec"].get("unschedulable")) and _node_plan.CORDONED_BY in annotations
 
 
-def _give_up(last: _LastReplica, reason: str) -> EvictionDecision:
-    if last.budgets or last.options.last_replica == EVICT:
-        return EvictionDecision(downtime=reason)
-    # Other downtime ends when the node returns. This one would last for as long as the registry fails.
-    if image := _replicas.find_unavailable_image(last.pod, last.others):
-        raise _node_plan.NodeError(
-            f"The drain has stopped before the last ready replica of {last.name}, because its other pods cannot pull "
-            f"the image {image}. Run again when the registry serves it. To accept the downtime, set "
-            "workers_drain_last_replica to evict (last_replica for the module)."
-        )
-    if last.options.last_replica == STOP:
-        raise _node_plan.NodeError(
-            f"The drain has stopped before the last ready replica of {last.name}, because {reason}. "
-            "Remove the cause and run again. To accept the downtime, set workers_drain_last_replica to wait "
-            "(last_replica for the module)."
-        )
+def _give_up(last: _LastReplica, reason: str, *, obstacle: str = "") -> EvictionDecision:
+    """Decide about a pod whose replacement cannot start before it ends."""
+    if last.options.stops_at(obstacle) and not last.budgets:
+        raise LastReplicaError(last.name, reason)
     return EvictionDecision(downtime=reason)
 
 
-def _hold_last_replica(name: _replicas.Workload, stall: _replicas.Stall | None = None) -> EvictionDecision:
+def _hold_last_replica(name: _replicas.Workload, reason: str = "") -> EvictionDecision:
     hold = f"it is the last ready replica of {name}, and stays until another one is ready"
-    return EvictionDecision(hold=f"{hold}: {stall.reason}" if stall else hold)
+    return EvictionDecision(hold=f"{hold}: {reason}" if reason else hold, is_last_replica=True)
 
 
 @contextlib.contextmanager

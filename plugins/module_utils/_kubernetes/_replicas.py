@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import dataclasses
+import fnmatch
 import re
 from collections.abc import Collection, Iterable, Sequence
 from typing import Optional
@@ -33,13 +34,14 @@ HASH_VALUE = re.compile(r"[a-z0-9]{1,63}")
 BROKEN_SECONDS = 600
 """A pod that has not become ready or terminated for so long is not about to. It is broken, or a standby."""
 
-PULL_FAILURES = ("ErrImagePull", "ImagePullBackOff", "RegistryUnavailable")
-"""The reasons with which kubelet lets a container wait for its image."""
+NO_NODE = "no node"
+QUOTA = "quota"
+SAME_NODE = "same node"
 
 
 @dataclasses.dataclass(frozen=True)
 class Workload:
-    """The name of a Deployment, or of another object in L(RESOURCES)."""
+    """The name of a Deployment, or of another controller of pods. Only the kinds in L(RESOURCES) have a path."""
 
     kind: str
     namespace: str
@@ -54,6 +56,10 @@ class Workload:
         namespace, _slash, name = place.partition("/")
         return cls(kind, namespace, name)
 
+    def matches(self, patterns: Iterable[str]) -> bool:
+        """Return whether one of some patterns, such as C(shop/web) or C(shop/*), names it."""
+        return any(fnmatch.fnmatchcase(f"{self.namespace}/{self.name}", pattern) for pattern in patterns)
+
     @property
     def path(self) -> _client.ApiPath:
         return RESOURCES[self.kind].path(name=self.name, namespace=self.namespace)
@@ -66,10 +72,12 @@ class Stall:
     Attributes:
         reason: for messages.
         is_final: whether it stays until a person acts, so that waiting is useless.
+        obstacle: L(NO_NODE), L(QUOTA) or L(SAME_NODE), if no other pod can start elsewhere. Empty if one could.
     """
 
     reason: str
     is_final: bool = False
+    obstacle: str = ""
 
 
 def find_workload(pod: KubernetesObject) -> Optional[Workload]:
@@ -136,27 +144,6 @@ def is_unschedulable(pod: KubernetesObject) -> bool:
     return is_refused and not pod["status"].get("nominatedNodeName")
 
 
-def find_unavailable_image(pod: KubernetesObject, others: Iterable[KubernetesObject]) -> str:
-    """Return an image of a pod that another replica fails to pull. Empty if there is none.
-
-    Other images do not count. After a rollout with a wrong tag, the replacement of an old pod still starts.
-    """
-    images = _map_images(pod).values()
-    for other in others:
-        status = other.get("status") or {}
-        for container in [*status.get("initContainerStatuses", ()), *status.get("containerStatuses", ())]:
-            reason = container.get("state", {}).get("waiting", {}).get("reason")
-            image = _map_images(other).get(container["name"], "")
-            if reason in PULL_FAILURES and image in images:
-                return image
-    return ""
-
-
-def _map_images(pod: KubernetesObject) -> dict[str, str]:
-    containers = [*pod["spec"].get("initContainers", ()), *pod["spec"].get("containers", ())]
-    return {container["name"]: container["image"] for container in containers}
-
-
 def count_replicas(workload: KubernetesObject) -> tuple[int, int]:
     """Return how many pods of a workload are ready, and how many it is to have."""
     status = workload.get("status") or {}
@@ -184,11 +171,14 @@ def find_stall(
     # Any error sets this condition, and it stays until the next attempt. A webhook returns, and pods free their quota.
     failure = _readiness.get_condition(workload, "ReplicaFailure")
     if failure.get("status") == "True":
-        return Stall(f"no new pod can be created: {failure.get('message', '').rstrip('.')}")
+        message = failure.get("message", "").rstrip(".")
+        return Stall(f"no new pod can be created: {message}", obstacle=QUOTA if "exceeded quota" in message else "")
     if not stalls:
         return None
     is_final = all(stall.is_final for stall in stalls) and not _will_create_pod(workload, candidates)
-    return Stall(stalls[0].reason, is_final)
+    # A pod that has a node and fails there shows what would become of the next one.
+    worst = min(stalls, key=lambda stall: bool(stall.obstacle))
+    return dataclasses.replace(worst, is_final=is_final)
 
 
 def _takes_a_place(pod: KubernetesObject, workload: KubernetesObject) -> bool:
@@ -215,12 +205,15 @@ def _find_pod_stall(pod: KubernetesObject, *, now: float, unplaceable: Collectio
         is_broken = now > parse_api_time(metadata["deletionTimestamp"]) + BROKEN_SECONDS
         return Stall(f"its pod {name} does not terminate", is_final=True) if is_broken else None
     if is_ready(pod):
-        return Stall(f"its new pod {name} ignores the cordon, and runs on a drained node", is_final=True)
+        return Stall(
+            f"its new pod {name} ignores the cordon, and runs on a drained node", is_final=True, obstacle=SAME_NODE
+        )
 
     scheduled = _readiness.get_condition(pod, "PodScheduled")
     if is_unschedulable(pod):
         verdict = scheduled.get("message", "").partition(". ")[0]
-        return Stall(f"no node takes its pod {name} ({verdict.rstrip('.')})", is_final=name in unplaceable)
+        reason = f"no node takes its pod {name} ({verdict.rstrip('.')})"
+        return Stall(reason, is_final=name in unplaceable, obstacle=NO_NODE)
 
     condition = _readiness.get_condition(pod, "Ready") or scheduled
     changed = condition.get("lastTransitionTime") or metadata["creationTimestamp"]

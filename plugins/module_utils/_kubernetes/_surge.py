@@ -37,6 +37,12 @@ def read_claims(client: _client.Client, pod: KubernetesObject) -> list[Kubernete
     return claims
 
 
+def find_exclusive_claim(claims: Iterable[KubernetesObject]) -> str:
+    """Return the name of a claim that only one node can use. Empty if there is none."""
+    names = (claim["metadata"]["name"] for claim in claims if SHARED_MODES.isdisjoint(claim["spec"]["accessModes"]))
+    return next(names, "")
+
+
 def explain_gap(
     workload: KubernetesObject, pod: KubernetesObject, claims: Iterable[KubernetesObject], *, is_requested: bool
 ) -> str:
@@ -47,9 +53,8 @@ def explain_gap(
         return "it has one replica"
     if strategy["type"] != "RollingUpdate" or strategy["rollingUpdate"]["maxSurge"] in (0, "0%"):
         return "it has one replica, and its strategy allows no second pod"
-    for claim in claims:
-        if SHARED_MODES.isdisjoint(claim["spec"]["accessModes"]):
-            return f"it has one replica, and only one node can use its PVC {claim['metadata']['name']}"
+    if claim := find_exclusive_claim(claims):
+        return f"it has one replica, and only one node can use its PVC {claim}"
     for volume in pod["spec"].get("volumes") or []:
         if HARMLESS_VOLUMES.isdisjoint(volume) and "persistentVolumeClaim" not in volume:
             return f"it has one replica, and its volume {volume['name']} may not be safe for two pods"

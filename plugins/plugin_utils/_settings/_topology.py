@@ -150,6 +150,7 @@ def build_topology(
         sandbox=_sandbox.build_sandbox(inventory),
         has_cloud_provider=inventory.get_setting("cluster_cloud_provider") == "external",
         hooks={name: path for name, path in inventory.get_setting("cluster_hooks").items() if path},
+        accept_downtime=list(inventory.get_setting("cluster_accept_downtime") or ()),
         has_window=bool(inventory.get_setting("cluster_window_end")),
         pipeline={
             "json": inventory.get_setting("cluster_plan_json"),

@@ -80,6 +80,9 @@ cluster_lock_timeout: 1800
 # the inventory and pki are up to date. Set it for one run only. See docs/team.md.
 cluster_lost_hosts: []
 
+# The applications that drains neither protect nor wait for, as NAMESPACE/NAME.
+cluster_accept_downtime: []
+
 # Whether site may build an empty cluster, although the records or backups belong to one that the hosts have lost. Set it for one run only.
 cluster_start_empty: false
 

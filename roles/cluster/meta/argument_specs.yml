@@ -101,6 +101,13 @@ argument_specs:
         type: list
         elements: str
         default: []
+      cluster_accept_downtime:
+        description:
+          - The applications that may be down, as C(NAMESPACE/NAME), such as C(shop/web). C(*) stands for any text, as in C(shop/*) or C(*/*).
+          - A drain evicts their last ready pod at once. The run does not wait for them, and succeeds although they have not returned.
+        type: list
+        elements: str
+        default: []
       cluster_start_empty:
         description:
           - Whether C(site) may build an empty cluster, although the records or backups belong to one that the hosts have lost. Set it for one run only.

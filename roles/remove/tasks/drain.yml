@@ -5,6 +5,7 @@
     pki_directory: "{{ remove_pki_directory }}"
     pki_passphrase: "{{ remove_pki_passphrase }}"
     drains: ["{{ __remove_drain }}"]
+    abandoned_nodes: "{{ remove_plan.drained | map(attribute='name') | list if remove_abandon_volumes | bool else [] }}"
   when: remove_plan.drained | length > 0
 
 - name: Drain the nodes that leave

@@ -37,11 +37,11 @@ workers_drain_timeout: 300
 workers_drain_emptydir: true
 workers_drain_unmanaged: false
 
-# What a drain does with the last ready replica of an application that has several: wait for another one, stop if none comes, or evict it at once.
+# What a drain does with the last ready pod of an application: wait for another one, stop also if none can start, or evict it at once.
 workers_drain_last_replica: wait
 
 # Whether a drain starts the new pod of a Deployment with one replica before it evicts the old one.
-workers_drain_surge: false
+workers_drain_surge: true
 
 # Running workers that are changed at the same time: a number, or a percentage.
 workers_batch: 1

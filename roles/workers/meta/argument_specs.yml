@@ -93,7 +93,7 @@ argument_specs:
       workers_drain_timeout:
         description:
           - Seconds to wait until a node is drained. After that the node is uncordoned, and the run stops.
-          - A pod that is evicted late gets as many seconds to terminate.
+          - A pod that is evicted late gets as many seconds to terminate, and applications get as many to become ready again.
         type: int
         default: 300
       workers_drain_emptydir:
@@ -109,10 +109,9 @@ argument_specs:
         default: false
       workers_drain_last_replica:
         description:
-          - What a drain does with the last ready replica of an application that has several, and no PodDisruptionBudget.
-          - V(wait) waits for another ready replica, for at most half of the timeout of the drain. If none comes, it evicts the pod with a warning.
-            If the other replicas cannot pull the image, it stops the run instead.
-          - V(stop) waits likewise, but then stops the run. V(evict) does not wait.
+          - What a drain does with the last ready pod of an application.
+          - V(wait) keeps it until another one is ready. If no other pod can start before it ends, it is evicted with a warning.
+          - V(stop) stops the run in that case too. V(evict) does not wait, and starts no second pod.
         type: str
         choices: [wait, stop, evict]
         default: wait
@@ -121,7 +120,7 @@ argument_specs:
           - Whether a drain starts the new pod of a Deployment with one replica before it evicts the old one.
           - The strategy of the Deployment has to allow a second pod, and two nodes have to be able to use its volumes.
         type: bool
-        default: false
+        default: true
       workers_batch:
         description:
           - Running workers that are changed at the same time. A number, or a percentage.

@@ -5,5 +5,6 @@
     pki_directory: "{{ workers_pki_directory }}"
     pki_passphrase: "{{ workers_pki_passphrase }}"
     moment: after
+    wait_timeout: "{{ workers_drain_timeout }}"
   # The certificate of this task may read all Secrets, so no worker gets it.
   delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"

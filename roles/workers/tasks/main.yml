@@ -18,6 +18,7 @@
 #   End the pods that need another container runtime or network  in batches  end_pods.yml            host_reset
 #   Restart the node                                             in batches  start.yml               components
 #   Uncordon the node                                            in batches  uncordon.yml            node
+#   Wait for the applications that have moved                    in batches  await_moved.yml         applications_info
 #   Wait until the applications are ready again                  once        await_applications.yml  applications_info
 #
 # `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.

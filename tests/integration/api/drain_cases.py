@@ -207,7 +207,7 @@ def bind_to_the_node(shop: Shop, node: str) -> None:
 
 
 def terminate_slowly(shop: Shop, _node: str) -> None:
-    """The second pod is evicted after half of the timeout, and needs more than the other half."""
+    """The second pod is evicted after more than half of the timeout, and needs more than the rest."""
     shop.deploy("database", 2, kind="StatefulSet", pod={"terminationGracePeriodSeconds": 18})
     shop.uses_grace_period = {"database"}
 
@@ -237,6 +237,6 @@ CASES = [
     long("quota is exceeded", exceed_the_quota, "web", timeout=12),
     long("no room for a moment", fill_the_other_node, recover=make_room),
     long("no other node suits", bind_to_the_node, "pinned", "stored"),
-    long("slow termination", terminate_slowly, "database", timeout=28),
+    long("slow termination", terminate_slowly, timeout=28),
     long("no controller", add_pod_without_controller, succeeds=False, kubectl_succeeds=False),
 ]

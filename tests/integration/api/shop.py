@@ -140,7 +140,7 @@ class Shop:
         return self.cluster.run_module("node", name=node, state="drained", **{"wait_timeout": 120, **options})
 
     def predict(self, *nodes: str, **options: Any) -> dict[str, str]:
-        batch = {node: {"drained": True, "last_replica": "wait", "surge": False, **options} for node in nodes}
+        batch = {node: {"drained": True, "last_replica": "wait", "surge": True, **options} for node in nodes}
         return self.by_name(self.cluster.run_module("applications_info", batches=[batch]))
 
     def by_name(self, result: dict[str, Any]) -> dict[str, str]:

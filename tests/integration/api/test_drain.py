@@ -8,8 +8,6 @@ from typing import Any
 
 import pytest
 
-from tests.cluster.workload import is_ready
-
 from . import drain_cases, harness
 from .shop import Shop, is_cordoned, open_shop, start_cluster
 
@@ -101,32 +99,58 @@ def test_replica_that_waits_for_the_node_before_is_awaited(shop: Shop) -> None:
     assert down == set()
 
 
-@pytest.mark.parametrize("last_replica", ["wait", "stop", "evict"])
-def test_replacement_that_does_not_start(shop: Shop, last_replica: str) -> None:
+@pytest.mark.parametrize("replicas", [1, 2])
+def test_last_replica_stays_if_its_replacement_does_not_become_ready(shop: Shop, replicas: int) -> None:
     node = shop.add_node("a")
-    shop.deploy("web", 2)
-    shop.add_node("b")
-    shop.starts = False
-    with shop.outages() as down:
-        result = shop.drain(node, last_replica=last_replica, wait_timeout=6, uncordon_on_failure=True)
-    if last_replica == "stop":
-        assert f"stopped before the last ready replica of Deployment {shop.name}/web" in result["msg"]
-        assert (down, is_cordoned(shop, node)) == (set(), False)
-    else:
-        assert ("within 3 s" in shop.by_name(result)["web"]) == (last_replica == "wait")
-        assert down == {"web"}
-
-
-def test_last_replica_stays_while_the_registry_is_down(shop: Shop) -> None:
-    node = shop.add_node("a")
-    shop.deploy("web", 2)
+    shop.deploy("web", replicas)
     shop.add_node("b")
     shop.starts = shop.has_registry = False
     with shop.outages() as down:
         result = shop.drain(node, wait_timeout=6, uncordon_on_failure=True)
-    assert f"Deployment {shop.name}/web, because its other pods cannot pull the image" in result["msg"]
+    assert (result["failed"], result["kept"]) == (True, [f"Deployment {shop.name}/web"])
+    assert "ImagePullBackOff" in result["msg"]
     assert (down, is_cordoned(shop, node)) == (set(), False)
-    assert set(shop.by_name(shop.drain(node, last_replica="evict"))) == {"web"}
+    assert shop.drain(node, accept_downtime=[f"{shop.name}/other"], wait_timeout=1)["failed"]
+    assert set(shop.by_name(shop.drain(node, accept_downtime=[f"{shop.name}/web"]))) == {"web"}
+
+
+def test_single_node_starts_no_second_pod(shop: Shop) -> None:
+    node = shop.add_node("a")
+    shop.deploy("web", 1)
+    result = shop.drain(node, wait_timeout=3600, wait_part={"seconds": 0, "last": False})
+    assert shop.by_name(result) == {"web": "no other node takes its pods"}
+    assert result["pending"] == []
+
+
+@pytest.mark.parametrize("kind", ["Deployment", "StatefulSet"])
+def test_node_that_leaves_keeps_a_pod_that_no_other_node_takes(shop: Shop, kind: str) -> None:
+    node = shop.add_node("a")
+    shop.deploy("web", 1, kind=kind, pod=drain_cases.pin(node))
+    shop.add_node("b")
+    assert "would stop" in shop.predict(node, leaving=True)["web"]
+    with shop.outages() as down:
+        result = shop.cluster.run_module("node", nodes=[{"name": node, "leaving": True}], state="drained")
+    assert (result["failed"], result["kept"], down) == (True, [f"{kind} {shop.name}/web"], set())
+
+
+def test_application_is_given_up_with_its_volume(shop: Shop) -> None:
+    node = shop.add_node("a")
+    shop.deploy("database", 1, kind="StatefulSet", pod=shop.add_local_volume(node))
+    shop.deploy("pinned", 1, pod=drain_cases.pin(node))
+    shop.add_node("b")
+    assert shop.cluster.run_module("applications_info", abandoned_nodes=[node])["abandoned"] == [
+        f"{shop.name}/database"
+    ]
+
+
+def test_full_cluster_is_drained_and_reported(shop: Shop) -> None:
+    node = shop.add_node("a")
+    drain_cases.fill_the_other_node(shop, node)
+    shop.add_node("b")
+    result = shop.drain(node, wait_timeout=6)
+    assert set(shop.by_name(result)) == {"web"}
+    assert result["moved"] == [f"Deployment {shop.name}/web"]
+    assert result["moved"][0] in result["pending"]
 
 
 def test_surge_is_undone_or_finished_after_a_kill(shop: Shop) -> None:
@@ -167,6 +191,7 @@ def test_surge_is_undone_or_finished_after_a_kill(shop: Shop) -> None:
 def test_released_pod_ends_with_its_deployment(shop: Shop) -> None:
     node = shop.add_node("a")
     shop.deploy("web", 1)
+    shop.add_node("b")
     shop.starts = False
     assert shop.drain(node, surge=True, wait_part={"seconds": 0, "last": False})["waiting"]
     shop.cluster.api.request(shop.path("web"), method="DELETE")
@@ -191,24 +216,35 @@ def test_applications_that_do_not_return_are_named(shop: Shop) -> None:
     shop.deploy("moved", 1)
     shop.deploy("deleted", 1)
     shop.add_node("b")
-    ready = [name for name in shop.cluster.run_module("applications_info")["ready"] if shop.name in name]
-    assert len(ready) == 3
-    assert set(shop.by_name(shop.drain(node))) == {"pinned", "moved", "deleted"}
+    owner = {"apiVersion": "example.com/v1", "kind": "Database", "name": "db", "uid": "1", "controller": True}
+    shop.add_pod("db", node=f"{shop.name}-b", ownerReferences=[owner])
+    running = shop.cluster.run_module("applications_info")["ready"]
+    ready = {name: count for name, count in running.items() if shop.name in name}
+    assert len(ready) == 4
+    assert set(shop.by_name(shop.drain(node))) == {"pinned"}
     shop.cluster.api.request(shop.path("deleted"), method="DELETE")
-    harness.wait_for(lambda: any(map(is_ready, shop.pods("moved"))), description="the new pod")
-    after = shop.cluster.run_module("applications_info", moment="after", wait_ready=ready, wait_timeout=3)
-    assert after["waiting"] == [f"Deployment {shop.name}/pinned: 0 of 1 pods are ready"]
+    unready = {"status": {"conditions": [{"type": "Ready", "status": "False"}]}}
+    shop.cluster.patch(f"/api/v1/namespaces/{shop.name}/pods/db/status", unready)
+
+    def wait(**options: Any) -> dict[str, Any]:
+        return shop.cluster.run_module("applications_info", moment="after", wait_ready=ready, wait_timeout=3, **options)
+
+    pinned, database = f"Deployment {shop.name}/pinned", f"Database.example.com {shop.name}/db"
+    missing = wait()["missing"]
+    assert missing.keys() == {pinned, database}
+    assert "Unschedulable" in missing[pinned]
+    excused = wait(absent_nodes=[node], accept_downtime=["*/db"])
+    assert (excused["waiting"], excused["tolerated"].keys()) == ([], {pinned, database})
 
 
 @pytest.mark.long
 def test_wait_is_bounded_across_the_executions_of_a_task(shop: Shop) -> None:
     node = shop.add_node("a")
-    shop.deploy("web", 2)
+    drain_cases.fill_the_other_node(shop, node)
     shop.add_node("b")
-    shop.starts = False
     result = shop.cluster.run_playbook("node", name=node, state="drained", wait_timeout=26)
     assert (result["executions"], len(result["evicted"])) == (2, 2)
-    assert "within 13 s" in shop.by_name(result)["web"]
+    assert result["pending"] == [f"Deployment {shop.name}/web"]
     assert f"The last ready pod of Deployment {shop.name}/web was evicted" in " ".join(result["output"].split())
 
 
@@ -258,7 +294,7 @@ def test_surge_does_not_get_around_a_budget(shop: Shop, budget: dict[str, Any]) 
     shop.add_budget("web", **budget)
     shop.add_node("b")
     [old] = shop.pods()
-    assert shop.predict(node) == shop.predict(node, surge=True) == {}
+    assert shop.predict(node) == shop.predict(node, surge=False) == {}
     result = shop.drain(node, surge=True, wait_part={"seconds": 1, "last": False})
     assert "allows no disruption" in result["waiting"][0]
     assert [pod["metadata"]["labels"] for pod in shop.pods()] == [old["metadata"]["labels"]]
@@ -278,6 +314,7 @@ def test_budget_decides_if_a_quota_forbids_the_second_pod(shop: Shop) -> None:
 def test_pod_that_cannot_be_put_back_keeps_no_node_cordoned(shop: Shop) -> None:
     node = shop.add_node("a")
     shop.deploy("web", 1)
+    shop.add_node("b")
     shop.starts = False
     assert shop.drain(node, surge=True, wait_part={"seconds": 0, "last": False})["waiting"]
     shop.add_dead_webhook("UPDATE", "pods")
@@ -296,6 +333,6 @@ def test_each_node_of_a_drain_has_its_own_settings(shop: Shop) -> None:
     shop.add_node("c")
     with shop.outages() as down:
         result = shop.cluster.run_module(
-            "node", nodes=[{"name": careful, "surge": True}, {"name": other}], state="drained"
+            "node", nodes=[{"name": careful}, {"name": other, "surge": False}], state="drained"
         )
     assert down == set(shop.by_name(result)) == {"evicted"}

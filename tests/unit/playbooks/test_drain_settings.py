@@ -11,7 +11,7 @@ from .test_canary import NEW, add_pool_node
 
 pytestmark = pytest.mark.long
 
-CAREFUL = {"last_replica": "stop", "surge": True, "delete_emptydir_data": False, "force": False}
+CAREFUL = {"last_replica": "stop", "surge": True, "delete_emptydir_data": False, "force": False, "leaving": True}
 
 
 @pytest.fixture(scope="module")
@@ -64,7 +64,7 @@ def test_pool_gets_its_own_settings_and_the_guards_of_the_workers(cluster):
     write_variables(cluster, "masters", workers_drain_last_replica="evict")
     cluster.variables["cluster_pools"]["web"]["settings"] = {"workers_drain_timeout": 900}
     run = cluster.playbook("site", "--check").ok()
-    assert list_drains(run) == [([{"name": "web-1", **CAREFUL}], 900)]
+    assert list_drains(run) == [([{"name": "web-1", **CAREFUL, "leaving": False}], 900)]
     assert "workers_drain_unmanaged is False for nodes outside" in run.output
     assert list_revisions(run)[0] == revisions[0]
 

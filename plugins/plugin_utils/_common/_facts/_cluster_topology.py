@@ -235,6 +235,7 @@ class Topology(TypedDict):
     inventory_directory: str  # the same, without cluster_state_directory
     remote: Remote
     hooks: dict[str, str]  # the tasks file of each hook that is set
+    accept_downtime: list[str]  # patterns for the applications that may be down
     has_window: bool  # whether cluster_window_end is set
     pipeline: Pipeline
 

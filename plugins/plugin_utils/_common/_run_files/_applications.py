@@ -8,13 +8,17 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 
 from ....module_utils._problem import to_one_line
+from .._facts._cluster_topology import Topology
 from . import _run_folder
 
 READY = "applications/ready"
-"""Those that were ready before the first pod was stopped."""
+"""The ready and the wanted pods of each application, before the first pod was stopped."""
 _DOWNTIME = "applications/downtime"
 _NOT_READY = "applications/not_ready"
 _PROBLEMS = "applications/problems"
+_ABANDONED = "applications/abandoned"
+_PENDING = "applications/pending"
+_FAILURE = "applications/failure"
 
 SHOWN = 100
 
@@ -34,6 +38,33 @@ def note_not_ready(lines: Iterable[str]) -> None:
 
 def note_problem(problem: str) -> None:
     _run_folder.append(_PROBLEMS, [problem])
+
+
+def note_abandoned(names: Iterable[str]) -> None:
+    _run_folder.append(_ABANDONED, names)
+
+
+def list_accepted(topology: Topology) -> list[str]:
+    """Return patterns for the applications that may be down. Giving up a volume includes its application."""
+    return [*topology["accept_downtime"], *_run_folder.read_entries(_ABANDONED)]
+
+
+def note_pending(names: Iterable[str]) -> None:
+    _run_folder.append(_PENDING, names)
+
+
+def has_seen_pending() -> bool:
+    """Whether a drain of this run has left a pod for which no other node had room."""
+    return _run_folder.path(_PENDING).exists()
+
+
+def note_failure(message: str) -> None:
+    """Make the run fail after its summary, so that it still runs its hooks and saves its state."""
+    _run_folder.write(_FAILURE, message)
+
+
+def read_failure() -> str:
+    return str(_run_folder.read(_FAILURE, ""))
 
 
 def format_notes(*, is_check: bool) -> list[str]:

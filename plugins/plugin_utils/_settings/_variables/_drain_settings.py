@@ -51,6 +51,7 @@ class NodeDrain(TypedDict):
     force: bool
     last_replica: str
     surge: bool
+    leaving: bool
 
 
 class DrainSettings:
@@ -95,6 +96,7 @@ class DrainSettings:
             force=self.read(node, "workers_drain_unmanaged"),
             last_replica=self.read(node, "workers_drain_last_replica"),
             surge=self.read(node, "workers_drain_surge"),
+            leaving=self._removes,
         )
 
     def read(self, node: str, name: str) -> Any:

@@ -1,7 +1,6 @@
 ---
 cluster_api_virtual_address: 192.168.77.10
 cluster_events_store: separate
-workers_drain_surge: true
 
 # A folder stands for the mounted storage. Store a real passphrase in a vault.
 cluster_remote: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/remote"

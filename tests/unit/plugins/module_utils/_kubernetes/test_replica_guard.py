@@ -102,6 +102,45 @@ def test_last_replica_goes_early_only_if_no_node_will_take_the_other(
     assert holds == [True, waits, False]
 
 
+def judge_at(api: Any, seconds: list[int], monkeypatch: pytest.MonkeyPatch, **options: Any) -> list[str]:
+    """Return what becomes of the first pod at some times of a drain."""
+    clock = Clock()
+    monkeypatch.setattr(_replica_guard, "time", clock)
+    began = clock.time()
+    by_node = {"w1": _replica_guard.GuardOptions(**options)}
+    guard = _replica_guard.ReplicaGuard(api, options=by_node, seconds=150, since=began)
+    outcomes = []
+    for second in seconds:
+        clock.sleep(began + second - clock.time())
+        try:
+            with guard.judge(api.pods[0]) as decision:
+                outcomes.append("stays" if decision.hold else "goes")
+        except _replica_guard.LastReplicaError:
+            outcomes.append("stops")
+    return outcomes
+
+
+@pytest.mark.parametrize(
+    ("is_scheduled", "options", "outcomes"),
+    [
+        pytest.param(True, {}, ["stays", "stays"], id="could start"),
+        pytest.param(True, {"accept_downtime": ["shop/web"]}, ["goes", "goes"], id="accepted"),
+        pytest.param(True, {"accept_downtime": ["shop/other"]}, ["stays", "stays"], id="another is accepted"),
+        pytest.param(False, {}, ["stays", "goes"], id="full cluster"),
+        pytest.param(False, {"leaving": True}, ["stays", "stops"], id="full cluster, and the node leaves"),
+        pytest.param(False, {"last_replica": "stop"}, ["stays", "stops"], id="full cluster, and stop"),
+    ],
+)
+def test_last_replica_goes_only_if_its_replacement_cannot_start(
+    is_scheduled: bool, options: dict[str, Any], outcomes: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    api = PendingApi({"spec": {}}, has_autoscaler=False)
+    if is_scheduled:
+        api.pods[1] = pod({"type": "Ready", "status": "False"}, uid="1", **owned_by("StatefulSet", "web"))
+        api.pods[1]["spec"] = {"nodeName": "w2"}
+    assert judge_at(api, [0, 200], monkeypatch, **options) == outcomes
+
+
 class RemovedNodeApi(PendingApi):
     """The second pod still counts as ready, although its Node is gone."""
 

@@ -184,6 +184,8 @@ def require(key: str, operator: str, value: str) -> dict[str, Any]:
         pytest.param({}, {}, {}, False, id="free node"),
         pytest.param({}, {}, {"drained": False}, True, id="no drain"),
         pytest.param({}, {}, {"last_replica": "evict"}, True, id="no wait"),
+        pytest.param({}, {}, {"accept_downtime": ["shop/*"]}, True, id="accepted"),
+        pytest.param({}, {}, {"accept_downtime": ["shop/other"]}, False, id="another is accepted"),
         pytest.param({"unschedulable": True}, {}, {}, True, id="cordoned"),
         pytest.param(TAINTED, {}, {}, True, id="tainted"),
         pytest.param(TAINTED, {"tolerations": [{"operator": "Exists"}]}, {}, False, id="tolerates all"),
@@ -205,24 +207,24 @@ def require(key: str, operator: str, value: str) -> dict[str, Any]:
 def test_prediction_for_two_replicas_on_one_node(node_spec: Any, pod_spec: Any, options: Any, is_down: bool) -> None:
     status = {"conditions": [{"type": "Ready", "status": "True"}]}
     other = {"metadata": {"name": "w2", "labels": {"zone": "b", "disks": "2"}}, "spec": node_spec, "status": status}
-    application = _downtime.Application({"spec": {"replicas": 2}}, ready=[pod(spec=pod_spec)] * 2)
+    application = _downtime.Application(
+        {"spec": {"replicas": 2}}, ready=[pod(spec=pod_spec, **owned_by("StatefulSet", "web"))] * 2
+    )
     batch = {"w1": {"drained": True, "last_replica": "wait", "surge": False, **options}}
     assert bool(_downtime.predict(application, batch, nodes=[other], now=NOW)) == is_down
 
 
 @pytest.mark.parametrize(
-    ("kind", "image", "reason", "expected"),
+    ("workload", "others", "obstacle"),
     [
-        pytest.param("container", "web:1", "ImagePullBackOff", "web:1", id="between two pulls"),
-        pytest.param("initContainer", "web:1", "ErrImagePull", "web:1", id="init container"),
-        pytest.param("container", "web:wrong", "ImagePullBackOff", "", id="rollout with another image"),
-        pytest.param("container", "web:1", "CrashLoopBackOff", "", id="crash"),
+        pytest.param(TWO, [PENDING], _replicas.NO_NODE, id="no room"),
+        pytest.param(REFUSED, [], _replicas.QUOTA, id="quota"),
+        pytest.param(TWO, [BROKEN], "", id="broken"),
+        pytest.param(THREE, [PENDING, BROKEN], "", id="one has a node, and fails there"),
+        pytest.param(PARALLEL, [pod(deletionTimestamp=LONG_AGO)], "", id="on a dead node"),
     ],
 )
-def test_image_of_the_ready_pod_that_another_cannot_pull(kind: str, image: str, reason: str, expected: str) -> None:
-    ready = pod(spec={"containers": [{"name": "web", "image": "web:1"}]})
-    other = pod(
-        spec={f"{kind}s": [{"name": "web", "image": image}]},
-        status={f"{kind}Statuses": [{"name": "web", "state": {"waiting": {"reason": reason}}}]},
-    )
-    assert _replicas.find_unavailable_image(ready, [pod(), other]) == expected
+def test_whether_a_replacement_needs_the_end_of_the_last_pod(workload: Any, others: list[Any], obstacle: str) -> None:
+    stall = _replicas.find_stall(workload, others, now=NOW)
+    assert stall
+    assert stall.obstacle == obstacle

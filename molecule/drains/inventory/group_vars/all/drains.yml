@@ -1,2 +1,0 @@
----
-workers_drain_surge: true

@@ -1,0 +1,11 @@
+---
+- name: Wait for the applications that have moved
+  quorate.kubernetes.applications_info:
+    server: "{{ cluster_topology.api.local }}"
+    pki_directory: "{{ workers_pki_directory }}"
+    pki_passphrase: "{{ workers_pki_passphrase }}"
+    moment: moved
+    moved: "{{ workers_drained.moved | default([]) }}"
+    wait_timeout: "{{ workers_drain_timeout }}"
+  # The certificate of this task may read all Secrets, so no worker gets it.
+  delegate_to: "{{ cluster_topology | quorate.kubernetes.reachable_master(lookup('quorate.kubernetes.plan', 'survey.masters')) }}"

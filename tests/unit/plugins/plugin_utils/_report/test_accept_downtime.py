@@ -1,0 +1,31 @@
+"""The command that accepts a downtime has the options of the run, and none of its secrets."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report import _accept_downtime
+
+OPTIONS = ["-i", "hosts.yml", "quorate.kubernetes.reboot", "--limit", "w2", "--ask-vault-pass"]
+
+
+@pytest.mark.parametrize("form", ["-e\n{}", "--extra-vars\n{}", "--extra-vars={}", "-e{}"])
+@pytest.mark.parametrize(
+    ("text", "is_shown"),
+    [
+        ("all=true", True),
+        ("all=true hosts=w1,w2", True),
+        ("end=04:00", True),
+        ("@vault.yml", True),
+        ('{"hosts": ["w1", "w2"], "all": true}', True),
+        ("password=secret", False),
+        ("all=true password=secret", False),
+        ("hosts=https://user:secret@example.com", False),
+        ('{"hosts": {"password": "secret"}}', False),
+        ("{password: secret}", False),
+    ],
+)
+def test_only_plain_values_of_public_variables_are_shown(form: str, text: str, is_shown: bool) -> None:
+    arguments = [*form.format(text).splitlines(), *OPTIONS]
+    found = _accept_downtime.remove_secrets(arguments, extra_vars=[text], public={"all", "hosts", "end"})
+    assert found == ((arguments, False) if is_shown else (OPTIONS, True))
