@@ -95,30 +95,10 @@
   serial: "{{ lookup('quorate.kubernetes.plan', 'order.reboot_hosts.batches') }}"
   vars:
     __workers_reboots: true
-  pre_tasks:
-    - name: Stop if too many hosts have failed
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.upgrade
-        tasks_from: stop_after_failures
-
-    - name: End the play if the window has ended
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: begin_batch
-      when: lookup('quorate.kubernetes.plan', 'cluster.has_window')
   tasks:
-    - name: Reboot the host, or record that it failed
-      vars:
-        __fail_on_lost_connection: true
-      block:
-        - name: Run the steps of the plan
-          ansible.builtin.import_tasks: tasks/steps.yml
-          vars: {__cluster_stages: [reboot_host], __cluster_mode: in_order}
-      rescue:
-        - name: Record the failure
-          ansible.builtin.include_role:
-            name: quorate.kubernetes.upgrade
-            tasks_from: record_failure
+    - name: Reboot the hosts of the batch
+      ansible.builtin.import_tasks: tasks/batch.yml
+      vars: {__cluster_stages: [reboot_host]}
 
 - name: Report hosts that failed
   import_playbook: stages/report_failures.yml

@@ -105,6 +105,7 @@ order:
   # The leaders are restarted last. If versions change, the stage cluster_state has found them.
   - {name: Find the etcd leader, run: etcd/try_leader, hosts: changes.interrupt_etcd, unless: survey.other_version}
   - {name: Find the leaders of the controllers, run: masters/try_leaders, hosts: changes.interrupt_controllers, unless: survey.other_version}
+  - {name: Read what limits the waves, run: workers/read_limits, once: changes.need_order, needs: changes.drain_in_waves}
   - {name: Decide the order, run: cluster/order, once: changes.need_order}
   - {name: Write the order into a file, run: upgrade/write_order, once: cluster.masters, needs: run.has_order_file}
   - {name: Read which applications are ready, run: workers/read_applications, once: changes.stop_pods}
@@ -169,7 +170,7 @@ make_room:
   - {name: Make room for pods, run: addons/make_room, once: survey.nodes, needs: run.drains_hosts}
   - {name: Make room for pods in the pools, run: pools/make_room, once: survey.pool_master, needs: run.drains_hosts}
 
-# The play has one batch of nodes at a time.
+# The play has one batch of nodes at a time. See playbooks/tasks/batch.yml.
 restart_node:
   - name: Run the hook before_host
     run: cluster/host_hook

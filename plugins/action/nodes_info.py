@@ -23,7 +23,7 @@ class ActionModule(_api.InfoAction):
     GROUP = _api.NODE_OPERATORS
 
     def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        if boolean(self._task.args.get("volumes", False)):
+        if any(boolean(self._task.args.get(option, False)) for option in ("volumes", "wave_limits")):
             # The operators of nodes may not list volumes, and a run has to read them before it changes any RBAC rule.
             self.GROUP = _api.INSTALLER_GROUP
         if boolean(self._task.args.get("required", True)):

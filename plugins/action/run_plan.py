@@ -19,7 +19,7 @@ from ..plugin_utils._action import _base
 from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._common._plain import to_plain
-from ..plugin_utils._common._run_files import _journal
+from ..plugin_utils._common._run_files import _applications, _journal
 from ..plugin_utils._observe._connections import _paths
 from ..plugin_utils._observe._preflight import _network_policies, _version_changes
 from ..plugin_utils._plan._rollout import _rollout_plan
@@ -30,6 +30,7 @@ from ..plugin_utils._plan._run import (
     _maintenance_guards,
     _maintenance_plan,
     _model,
+    _next_wave,
     _postpone,
     _rejoin,
     _run_plan,
@@ -220,7 +221,9 @@ class Planner:
         plans = _host_plans.with_drains(self._topology, self._hostvars, plans, drain=drain)
         for name in self._select_canaries(plan, plans):
             plans[name] = dataclasses.replace(plans[name], canary=True)
-        return self._with_changes(plan, _decide.plan_changes(self._topology, plans, store_network=store_network))
+        changes = _decide.plan_changes(self._topology, plans, store_network=store_network)
+        in_waves = _host_plans.select_drained_in_waves(self._topology, self._hostvars, plans)
+        return self._with_changes(plan, dataclasses.replace(changes, drain_in_waves=in_waves))
 
     def _select_canaries(self, plan: _model.Plan, plans: Mapping[str, _rollout_plan.HostPlan]) -> _model.Hosts:
         """Return the canaries of an earlier run, whatever this one asks for. Only an upgrade chooses a new one."""
@@ -248,8 +251,10 @@ class Planner:
         returning = [name for name in joining if self._require_result(name, _host_plans.ETCD)["also"]["returns"]]
         reboots = any(host.reboot for host in plan.changes.hosts.values())
         labeled = () if reboots else plan.survey.nodes
+        limits = self._get_wave_limits().get("wave_limits") if plan.changes.drain_in_waves else None
+        waves = _host_plans.build_wave_rules(self._topology, plan.changes.hosts, limits=limits)
         steps = _host_plans.order_steps(
-            self._topology, self._hostvars, plan.changes.hosts, returning=returning, labeled=labeled
+            self._topology, self._hostvars, plan.changes.hosts, returning=returning, labeled=labeled, waves=waves
         )
         order = _decide.plan_order(
             steps, nodes=plan.cluster.nodes, starts_masters=bool(plan.changes.start_control_plane)
@@ -258,7 +263,25 @@ class Planner:
             observations = self._collect_observations(plan.cluster.lock)
             if problem := _maintenance_guards.check_order(self._topology, order, observations, out=out):
                 raise _base.Refused(f"Nothing was restarted. {problem}\nUntil then, you can limit runs to workers.")
+        if plan.changes.drain_in_waves:
+            reason = _next_wave.explain_plan(plan.changes.drain_in_waves, waves, result=self._get_wave_limits())
+            order = dataclasses.replace(order, wave_reason=reason)
         return dataclasses.replace(plan, order=order)
+
+    def plan_wave(self, plan: _model.Plan) -> _model.Plan:
+        """Choose the nodes of the next wave that can still be drained together."""
+        hosts = self._arguments["hosts"]
+        # A node of a pool is no host of the inventory.
+        drained = {name: name for name in hosts if name not in self._topology["hosts"]}
+        drained |= {name: self._topology["hosts"][name]["name"] for name in plan.changes.drain_in_waves}
+        wave = _next_wave.decide(
+            hosts, result=self._get_wave_limits(), drained=drained, has_seen_pending=_applications.has_seen_pending()
+        )
+        return dataclasses.replace(plan, wave=wave)
+
+    def _get_wave_limits(self) -> Mapping[str, Any]:
+        variables = _ansible.get_raw_variables(self._hostvars, self._task_vars["inventory_hostname"])
+        return variables.get(_next_wave.RESULT) or {}
 
     def preview_survey(self, plan: _model.Plan) -> _model.Plan:
         """Find the hosts that the preview compares.
@@ -383,6 +406,7 @@ PARTS: Mapping[str, Callable[[Planner, _model.Plan], _model.Plan]] = {
     "programs": Planner.plan_binaries,
     "changes": Planner.plan_changes,
     "order": Planner.plan_order,
+    "wave": Planner.plan_wave,
     "healing": Planner.plan_healing,
     "replacement": Planner.plan_replacement,
     "rejoin": Planner.plan_rejoin,
@@ -418,6 +442,7 @@ class ActionModule(_base.LocalAction):
                 "voters": {"type": "list", "elements": "str", "default": []},
             },
         },
+        "hosts": {"type": "list", "elements": "str", "default": []},
         "identify": {"type": "bool", "default": False},
         "leaves_out": {"type": "bool", "default": False},
         "members": {"type": "str", "default": ""},
@@ -431,7 +456,10 @@ class ActionModule(_base.LocalAction):
         if part == "survey" and plan.survey.found_addresses:
             self._show_addresses(plan.survey.found_addresses)
         if part == "order":
-            for line in _decide.format_order(plan.order.steps):
+            for line in (*_decide.format_order(plan.order.steps), *_decide.format_waves(plan.order)):
+                self._display.display(line)
+        if part == "wave":
+            for line in _next_wave.describe(plan.wave):
                 self._display.display(line)
         plan = dataclasses.replace(plan, decided=[*plan.decided, part])
         return {"run_plan": _run_plan.save(plan)}

@@ -101,7 +101,8 @@ class ActionModule(_base.LocalAction):
         if is_control_plane:
             plan = _postpone.postpone_all(plan)
         elif arguments["before"] == "nodes":
-            plan = _postpone.postpone_nodes(plan, hosts)
+            finished = {name for turn in _window.read_turns() if not turn.is_control_plane for name in turn.hosts}
+            plan = _postpone.postpone_nodes(plan, hosts, finished=finished)
         else:
             plan = _postpone.postpone_pool_nodes(plan, hosts)
         _run_plan.save(plan)

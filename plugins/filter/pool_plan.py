@@ -29,9 +29,17 @@ options:
     type: dict
     default: {}
   batch:
-    description: Number or percentage of the nodes of a pool that are changed at the same time.
+    description: Number or percentage of the nodes of a pool that are changed at the same time, or V(auto) for waves.
     type: str
-    default: "1"
+    default: auto
+  drains:
+    description: Whether the nodes are drained.
+    type: bool
+    default: false
+  limits:
+    description: What limits the waves, as M(quorate.kubernetes.nodes_info) returns it. Without it, a wave has one drained node.
+    type: list
+    elements: dict
   tests_canaries:
     description: Whether the canaries that an earlier run has left are tested again.
     type: bool
@@ -54,7 +62,9 @@ def pool_plan(
     *,
     pools: Mapping[str, Pool],
     revisions: Optional[Mapping[str, str]] = None,
-    batch: str = "1",
+    batch: str = "auto",
+    drains: bool = False,
+    limits: Optional[Sequence[Any]] = None,
     tests_canaries: bool = False,
     new_canaries: bool = False,
 ) -> dict[str, Any]:
@@ -66,6 +76,8 @@ def pool_plan(
         pools=to_plain(pools),
         revisions=revisions or {},
         batch=batch,
+        drains=drains,
+        limits=to_plain(limits),
         tests_canaries=tests_canaries,
         new_canaries=new_canaries,
     )

@@ -18,6 +18,8 @@ description:
   - The field C(answering_hosts) has the installed hosts that have answered when the run checked its checkout.
   - The field C(contact_report) has the lines that say why the run cannot log in to some hosts, and what helps.
   - The field C(run.earlier_hosts) has the hosts that come before this one, where a step or a play takes one after the other.
+  - The field C(run.is_wave) is true if the run has to check the current batch of a play before it drains its nodes together.
+  - The field C(run.turns) has the hosts of this batch, in a list for those that change together.
   - C(plugins/plugin_utils/_plan/_run/_model.py) describes the other fields.
 extends_documentation_fragment:
   - quorate.kubernetes._internal.lookup
@@ -31,6 +33,7 @@ options:
     required: true
 """
 
+from collections.abc import Callable, Mapping
 from typing import Any, Optional
 
 from ansible.errors import AnsibleLookupError
@@ -46,14 +49,20 @@ FROM_THE_BEGINNING = (
     "skips what is done."
 )
 
+TASK_FIELDS: dict[str, Callable[[Mapping[str, Any]], object]] = {
+    "left_out": _run_plan.get_left_out,
+    "run.earlier_hosts": _run_plan.get_earlier_hosts,
+    "run.is_wave": _run_plan.is_wave,
+    "run.turns": _run_plan.list_turns,
+}
+"""The fields that follow from the variables of a task."""
+
 
 class LookupModule(LookupBase):
     """Reads the plan."""
 
     def run(self, terms: list[Any], variables: Optional[dict[str, Any]] = None, **kwargs: Any) -> list[Any]:
         self.set_options(direct=kwargs)
-        if terms == ["left_out"]:
-            return [_run_plan.get_left_out(variables or {})]
         if terms == ["has_outdated_records"]:
             return [_memory.read().is_outdated]
         if terms == ["has_waited"]:
@@ -62,8 +71,8 @@ class LookupModule(LookupBase):
             return [[report.host for report in _memory.read().reports if report.certificates]]
         if terms == ["contact_report"]:
             return [_contact.add_report("")]
-        if terms == ["run.earlier_hosts"]:
-            return [_run_plan.get_earlier_hosts(variables or {})]
+        if terms[0] in TASK_FIELDS:
+            return [TASK_FIELDS[terms[0]](variables or {})]
         plan = _run_plan.build_view(variables or {})
         if not plan["decided"] and _ansible.get_command_line().get("start_at_task"):
             raise AnsibleLookupError(FROM_THE_BEGINNING)

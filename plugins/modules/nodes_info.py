@@ -27,6 +27,11 @@ options:
       - Internal. Whether to return RV(volumes).
     type: bool
     default: false
+  wave_limits:
+    description:
+      - Internal. Whether to return RV(wave_limits).
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -96,6 +101,11 @@ volumes:
   description: Internal. The local and hostPath PersistentVolumes by node, each with C(name), C(claim) and C(path).
   returned: with O(volumes), unless there is a RV(problem)
   type: dict
+wave_limits:
+  description: Internal. What nodes use up while they are drained, each with C(name), C(most) and C(uses).
+  returned: with O(wave_limits), unless there is a RV(problem)
+  type: list
+  elements: dict
 problem:
   description: Internal. Why the volumes could not be read, or with O(required=false) the nodes.
   returned: if there is one
@@ -109,11 +119,12 @@ executions:
 from typing import Any
 
 from ..module_utils import _module
-from ..module_utils._kubernetes import _client, _node_plan, _volumes
+from ..module_utils._kubernetes import _client, _node_plan, _volumes, _wave_limits
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
     "volumes": {"type": "bool", "default": False},
+    "wave_limits": {"type": "bool", "default": False},
     # For the action plugin.
     "required": {"type": "bool", "default": True},
 }
@@ -131,9 +142,11 @@ def read_volumes(params: dict[str, Any], nodes: list[dict[str, Any]]) -> dict[st
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(_client.KubernetesError):
-        nodes = _client.build_module_client(module.params).list_objects(_client.NODES.path())
+        client = _client.build_module_client(module.params)
+        nodes = client.list_objects(_client.NODES.path())
         volumes = read_volumes(module.params, nodes) if module.params["volumes"] else {}
-    module.exit_json(changed=False, nodes=_node_plan.summarize_nodes(nodes), **volumes)
+        limits = {"wave_limits": _wave_limits.read(client, nodes)} if module.params["wave_limits"] else {}
+    module.exit_json(changed=False, nodes=_node_plan.summarize_nodes(nodes), **volumes, **limits)
 
 
 if __name__ == "__main__":

@@ -69,6 +69,12 @@ options:
         type: list
         elements: str
         default: []
+  hosts:
+    description:
+      - For O(part=wave), the hosts or the nodes of pools that are to change next.
+    type: list
+    elements: str
+    default: []
   identify:
     description:
       - With O(part=survey), whether to check that no machine is another host of the inventory, and to find the addresses that the topology lacks.
@@ -90,12 +96,13 @@ options:
       - V(api_hosts) takes all but masters and etcd nodes out of the plays that prepare hosts, until the next survey.
       - V(unchanged) compares the workers that are alike, and takes those without changes out of the plays that compare hosts.
       - V(differing) does the same for each part of a host in which M(quorate.kubernetes.compare_host) has found no difference.
+      - V(wave) chooses those of O(hosts) that can still be drained together.
       - V(postponed) takes all hosts out of the plays of C(remove) that change them, if only workers leave and an upgrade is unfinished.
       - V(preview_survey) and V(preview_changes) are V(unchanged) and V(changes) for the stage C(preview).
     type: str
     choices:
-      [cluster, survey, api_hosts, unchanged, differing, programs, changes, order, healing, replacement, rejoin, removal, postponed,
-       maintenance, preview_survey, preview_changes]
+      [cluster, survey, api_hosts, unchanged, differing, programs, changes, order, wave, healing, replacement, rejoin, removal,
+       postponed, maintenance, preview_survey, preview_changes]
     required: true
 """
 

@@ -3,7 +3,7 @@
   ansible.builtin.import_tasks: window.yml
   vars:
     __cluster_window_before: nodes
-    __cluster_window_hosts: "{{ ansible_play_batch }}"
+    __cluster_window_hosts: "{{ __cluster_turn }}"
 
 - name: Leave this batch and the later ones to the next run
   ansible.builtin.meta: end_play

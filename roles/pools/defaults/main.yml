@@ -8,7 +8,7 @@ pools_certificate_days: 7
 pools_forget_after: 3600
 
 # Nodes of a pool that are changed at the same time, after the first one. It is a number, or a percentage.
-pools_batch: "{{ upgrade_batch | default(workers_batch | default(1)) }}"
+pools_batch: "{{ upgrade_batch | default(workers_batch | default('auto')) }}"
 
 # Seconds in which a node has to download and apply a revision.
 pools_ready_timeout: 600

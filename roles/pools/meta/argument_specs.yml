@@ -20,7 +20,7 @@ argument_specs:
         type: int
         default: 3600
       pools_batch:
-        description: Nodes of a pool that are changed at the same time, after the first one. It is a number, or a percentage.
+        description: Nodes of a pool that are changed at the same time, after the first one. It is a number, a percentage, or V(auto).
         type: raw
       pools_ready_timeout:
         description: Seconds in which a node has to download and apply a revision.

@@ -36,6 +36,12 @@
     tasks_from: make_room
   when: __pools_drains and __pools_plan.batches | length > 0 and not lookup('quorate.kubernetes.plan', 'run.drains_hosts')
 
+- name: Read what limits the waves
+  ansible.builtin.include_role:
+    name: quorate.kubernetes.workers
+    tasks_from: read_limits
+  when: __pools_plan.drains_in_waves
+
 - name: Read which applications are ready
   quorate.kubernetes.applications_info:
     server: "{{ __pools_server }}"
@@ -45,11 +51,11 @@
   when: __pools_drains and __pools_plan.batches | length > 0
 
 # The canaries come first.
-- name: Update each batch
-  ansible.builtin.include_tasks: begin_batch.yml
+- name: Update each wave
+  ansible.builtin.include_tasks: begin_wave.yml
   loop: "{{ __pools_plan.batches }}"
   loop_control:
-    loop_var: __pools_batch
+    loop_var: __pools_wave
 
 # Last, so that they get no revision with which others have failed.
 - name: Release the revision to nodes that are not ready, which apply it when they can

@@ -2,8 +2,8 @@
 # Whether the playbooks upgrade and reboot drain nodes before they change them. By default reboot does, and upgrade if the pods cannot stay.
 upgrade_drain: null
 
-# Workers that are changed at the same time, after the first one: a number, or a percentage. The first worker by name decides for all.
-upgrade_batch: "{{ workers_batch | default(1) }}"
+# Workers that are changed at the same time, after the first one: a number, a percentage, or auto. The first worker by name decides for all.
+upgrade_batch: "{{ workers_batch | default('auto') }}"
 
 # Whether the first worker that the playbook upgrade changes has to pass the smoke test before the next one is touched.
 upgrade_canary: false

@@ -21,7 +21,7 @@ argument_specs:
         type: bool
       upgrade_batch:
         description:
-          - Workers that are changed at the same time, after the first one. A number, or a percentage of the workers that change.
+          - Workers that are changed at the same time, after the first one. A number, a percentage of the workers that change, or V(auto).
           - By default C(workers_batch). If workers have different values, the first worker by name decides for all.
         type: raw
       upgrade_canary:

@@ -43,8 +43,8 @@ workers_drain_last_replica: wait
 # Whether a drain starts the new pod of a Deployment with one replica before it evicts the old one.
 workers_drain_surge: true
 
-# Running workers that are changed at the same time: a number, or a percentage.
-workers_batch: 1
+# Running workers that are changed at the same time: a number, a percentage, or auto for waves of up to a fifth.
+workers_batch: auto
 
 # PKI directory on the control node, and the passphrase of its keys. By default those of the role pki.
 workers_pki_directory: "{{ pki_directory | default(cluster_topology.directory ~ '/pki') }}"
@@ -53,3 +53,4 @@ workers_pki_passphrase: "{{ pki_passphrase | default('') }}"
 # No settings: the playbooks of the collection pass these parameters to the role.
 __workers_reboots: false
 __workers_ends_maintenance: false
+__workers_wave: []

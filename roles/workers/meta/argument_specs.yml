@@ -123,9 +123,10 @@ argument_specs:
         default: true
       workers_batch:
         description:
-          - Running workers that are changed at the same time. A number, or a percentage.
+          - Running workers that are changed at the same time. A number, a percentage, or V(auto).
+          - With V(auto), one worker goes first. The others follow in waves of up to a fifth, as far as their pods allow.
         type: raw
-        default: 1
+        default: auto
       workers_pki_directory:
         description:
           - PKI directory on the control node. Its CAs sign a short-lived client certificate for each task that calls the API.

@@ -289,6 +289,10 @@ class Server(Member):
             result["volumes"] = {
                 host.name: host.state["volumes"] for host in self.everyone() if host.state.get("volumes")
             }
+        if given.get("wave_limits"):
+            # A test may write the limits into this file of a master.
+            path = self.path("/wave_limits.json")
+            result["wave_limits"] = json.loads(path.read_text()) if path.exists() else []
         return result
 
     def user_binding(self, given):

@@ -69,7 +69,6 @@ class Cluster:
             "cluster_pod_network": "10.128.0.0/11",
             "cluster_version": _component_table.versions(MINORS[0])["kubernetes"],
             "etcd_snapshot_destination": "",
-            "workers_batch": "10%",
         }
         self.groups = {"masters": {}, "workers": {}}
         self.collection = ROOT

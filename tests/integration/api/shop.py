@@ -120,7 +120,7 @@ class Shop:
     def remove_webhook(self) -> None:
         self.cluster.api.request(f"{WEBHOOKS}/{self.name}", method="DELETE")
 
-    def add_local_volume(self, node: str) -> dict[str, Any]:
+    def add_local_volume(self, node: str, *, claim_name: str = "data") -> dict[str, Any]:
         """Create a volume and its claim, and return the part of a pod that uses it."""
         common = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
         term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]}
@@ -129,9 +129,9 @@ class Shop:
         self.create("/api/v1/persistentvolumes", {"metadata": {"name": node}, "spec": volume})
         claim = {**common, "volumeName": node, "resources": {"requests": {"storage": "1Gi"}}}
         self.create(
-            f"/api/v1/namespaces/{self.name}/persistentvolumeclaims", {"metadata": {"name": "data"}, "spec": claim}
+            f"/api/v1/namespaces/{self.name}/persistentvolumeclaims", {"metadata": {"name": claim_name}, "spec": claim}
         )
-        return {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]}
+        return {"volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": claim_name}}]}
 
     def pods(self, name: str = "") -> list[dict[str, Any]]:
         return list(self.cluster.api.get(self._pods, query={"labelSelector": name and f"app={name}"})["items"])

@@ -5,14 +5,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from ....module_utils._kubernetes import _node_plan
+from ....module_utils._kubernetes import _node_plan, _wave_limits
 from ....module_utils._pools import _approval_plan, _model
 from ..._common._facts._cluster_topology import Pool, Topology
 from ..._common._run_files._journal import CLUSTER, Key
-from ..._plan._rollout import _rollout_plan
+from ..._plan._rollout import _rollout_plan, _waves
 
 NodeSummary = Mapping[str, Any]
 
@@ -30,6 +30,8 @@ def plan(
     pools: Mapping[str, Pool],
     revisions: Mapping[str, str],
     batch: str,
+    drains: bool = False,
+    limits: Sequence[_wave_limits.Limit] | None = None,
     tests_canaries: bool = False,
     new_canaries: bool = False,
 ) -> dict[str, Any]:
@@ -50,10 +52,15 @@ def plan(
     batches = [[node["name"]] for node in canaries]
     if names := [node["name"] for node in resumed if node not in canaries]:
         batches.append(names)
+    has_waves = False
     for pool in pools:
         tested = [node["name"] for node in canaries if get_pool(node) == pool]
         names = [node["name"] for node in to_update if get_pool(node) == pool and node["name"] not in tested]
-        batches += _rollout_plan.split_into_batches([*tested, *names], batch, canaries=tested)[len(tested) :]
+        size = _wave_limits.compute_share(sum(get_pool(node) == pool for node in known))
+        waves = _waves.build_rules(size, limits=limits, drained={name: name for name in names} if drains else {})
+        pool_batches = _rollout_plan.split_into_batches([*tested, *names], batch, waves=waves, canaries=tested)
+        batches += pool_batches[len(tested) :]
+        has_waves = has_waves or min(size, len(names)) > 1
 
     properties = []
     for node in known:
@@ -63,6 +70,7 @@ def plan(
     return {
         "batches": batches,
         "canaries": [node["name"] for node in canaries],
+        "drains_in_waves": drains and has_waves and str(batch).strip() == _waves.AUTO,
         "not_ready": [node["name"] for node in outdated if not node["ready"]],
         "properties": properties,
         "without_pool": [node["name"] for node in pool_nodes if get_pool(node) not in pools],

@@ -16,6 +16,7 @@ from ....module_utils._components import _plan
 from ....module_utils._kubernetes import _cluster_state
 from ....module_utils._pools import _model as _pools_model
 from ..._common._facts._cluster_topology import API_COMPONENTS
+from . import _waves
 
 # Stages in their order. One step or play changes the hosts of each stage.
 JOIN_ETCD = "join_etcd"
@@ -28,6 +29,8 @@ RESTART_LEADING_CONTROLLERS = "restart_leading_controllers"
 MAKE_ROOM = "make_room"
 RESTART_NODES = "restart_nodes"
 REBOOT_HOSTS = "reboot_hosts"
+
+BATCHED_STAGES = (RESTART_NODES, REBOOT_HOSTS)
 
 JOIN = "join"
 """Action of an etcd host that is not a member yet."""
@@ -226,7 +229,8 @@ class RolloutContext:
         leader: the etcd leader.
         leaders: for each controller, the host that holds its lease.
         down: host and name of each component that is down. These come first: no other may be stopped until they run again.
-        batch: number or percentage of workers that are changed at the same time.
+        batch: number or percentage of workers that are changed at the same time, or C(auto).
+        waves: what the batches of workers keep to with C(auto).
         node_changes: for each host, the changes of its Node that let more pods onto it, in words.
     """
 
@@ -236,7 +240,8 @@ class RolloutContext:
     leader: Optional[str] = None
     leaders: Mapping[str, str] = dataclasses.field(default_factory=dict)
     down: Collection[tuple[str, str]] = ()
-    batch: str = "1"
+    batch: str = _waves.AUTO
+    waves: _waves.Rules = _waves.ONE_AT_A_TIME
     node_changes: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
 
 
@@ -331,7 +336,7 @@ def _plan_nodes(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> list[
     masters = sorted((host for host in hosts if host in cluster.masters), key=lambda host: host not in unused)
     workers = [host for host in hosts if host not in cluster.masters]
     canaries = [host for host in workers if plans[host].canary]
-    batch_numbers = _assign_batches(masters, workers, size=cluster.batch, canaries=canaries, unused=unused)
+    batch_numbers = _assign_batches(masters, workers, cluster, canaries=canaries, unused=unused)
     return [_build_node_step(number, host, plans[host]) for host, number in batch_numbers.items()]
 
 
@@ -346,7 +351,7 @@ def _plan_reboots(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> lis
     hosts = [host for host in sorted(plans) if plans[host].reboot]
     control_plane = [host for host in hosts if host in cluster.masters or host in cluster.members]
     workers = [host for host in hosts if host not in control_plane]
-    batch_numbers = _assign_batches(sorted(control_plane, key=rank), workers, size=cluster.batch, unused=unused)
+    batch_numbers = _assign_batches(sorted(control_plane, key=rank), workers, cluster, unused=unused)
     return [
         RolloutStep(REBOOT_HOSTS, number, host, {"host": "reboot"}, plans[host].reboot, drained=plans[host].drain)
         for host, number in batch_numbers.items()
@@ -361,8 +366,8 @@ def _select_unused(plans: Mapping[str, HostPlan], cluster: RolloutContext) -> se
 def _assign_batches(
     serial_hosts: Sequence[str],
     workers: Sequence[str],
+    cluster: RolloutContext,
     *,
-    size: str,
     unused: Collection[str],
     canaries: Sequence[str] = (),
 ) -> dict[str, int]:
@@ -373,9 +378,9 @@ def _assign_batches(
     first = [] if canaries else [host for host in workers if host in unused]
     others = sorted((host for host in workers if host not in first), key=lambda host: host not in unused)
     batches = [
-        *split_into_batches(first, size),
+        *split_into_batches(first, cluster.batch, waves=cluster.waves),
         *([host] for host in serial_hosts),
-        *split_into_batches(others, size, canaries=canaries),
+        *split_into_batches(others, cluster.batch, waves=cluster.waves, canaries=canaries),
     ]
     return {host: number for number, batch in enumerate(batches) for host in batch}
 
@@ -411,34 +416,36 @@ def count_batch_sizes(rollout: Sequence[RolloutStep], stage: str) -> list[int]:
 
 
 def read_batch_size(variables: Sequence[Mapping[str, Any]]) -> str:
-    """Return the number or percentage of workers per batch, from the variables of the first worker that sets it."""
+    """Return the size of the batches of workers, from the variables of the first worker that sets it."""
     for name in ("upgrade_batch", "workers_batch"):
         for host_variables in variables:
             value = host_variables.get(name)
             if value is not None:
-                return str(value)
-    return "1"
+                return str(value).strip()
+    return _waves.AUTO
 
 
-def split_into_batches(hosts: Sequence[str], size: str, *, canaries: Sequence[str] = ()) -> list[list[str]]:
-    """Split workers into a first batch of one, and batches of C(size), which has the format of Ansible's C(serial).
+def split_into_batches(
+    hosts: Sequence[str], size: str, *, waves: _waves.Rules = _waves.ONE_AT_A_TIME, canaries: Sequence[str] = ()
+) -> list[list[str]]:
+    """Split workers into a first batch of one, and batches of C(size).
 
-    If some of them are canaries, these come first, each in a batch of its own.
+    This has the format of Ansible's C(serial), or is C(auto) for batches that keep to C(waves).
+    If some of the workers are canaries, these come first, each in a batch of its own.
     """
-    if not hosts:
-        return []
     setting = str(size).strip()
-    if setting.endswith("%"):
-        # Use the formula of Ansible exactly: another order of operations rounds differently.
-        fraction = int(setting[:-1]) / 100.0
-        count = int(fraction * len(hosts))
-    else:
-        count = int(setting)
-    count = max(1, count)
+    rules = waves if setting == _waves.AUTO else _waves.Rules(_count_hosts(setting, total=len(hosts)))
     first = canaries or hosts[:1]
-    others = [host for host in hosts if host not in first]
-    later_batches = [others[start : start + count] for start in range(0, len(others), count)]
+    later_batches, _limits = _waves.split([host for host in hosts if host not in first], rules)
     return [[host] for host in first] + later_batches
+
+
+def _count_hosts(size: str, *, total: int) -> int:
+    if not size.endswith("%"):
+        return int(size)
+    # Use the formula of Ansible exactly: another order of operations rounds differently.
+    fraction = int(size[:-1]) / 100.0
+    return max(1, int(fraction * total))
 
 
 def add_runtime_rebuild(plan: HostPlan) -> HostPlan:

@@ -370,13 +370,16 @@ def plan_order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_mas
     numbered_steps = []
     leading = {}
     node_steps = {}
+    wave_numbers = _number_waves(steps)
     for number, step in enumerate(steps, 1):
         data = dataclasses.asdict(step)
         data["text"] = f"{number}. {_rollout_plan.describe_step(step)}"
+        if wave_number := wave_numbers.get((step.stage, step.batch)):
+            data["text"] += f"; wave {wave_number} of {len(wave_numbers)}"
         numbered_steps.append(data)
         if step.stage == _rollout_plan.RESTART_LEADING_CONTROLLERS:
             leading[step.host] = list(step.actions)
-        elif step.stage in (_rollout_plan.RESTART_NODES, _rollout_plan.REBOOT_HOSTS):
+        elif step.stage in _rollout_plan.BATCHED_STAGES:
             node_steps[step.host] = data
 
     api_servers = build_stage(_rollout_plan.RESTART_API_SERVERS)
@@ -397,6 +400,25 @@ def plan_order(steps: Sequence[RolloutStep], *, nodes: Sequence[str], starts_mas
         leading=leading,
         node_steps=node_steps,
     )
+
+
+def _number_waves(steps: Sequence[RolloutStep]) -> dict[tuple[str, int], int]:
+    """Number the batches of nodes by their stage and batch, unless each has one host."""
+    batches = [(step.stage, step.batch) for step in steps if step.stage in _rollout_plan.BATCHED_STAGES]
+    numbers = {batch: number for number, batch in enumerate(dict.fromkeys(batches), 1)}
+    return numbers if len(numbers) < len(batches) else {}
+
+
+def format_waves(order: _model.Order) -> list[str]:
+    """Return the line that sums up the batches of nodes, unless the run had no choice but one at a time."""
+    sizes = order.reboot_hosts.batches if order.reboot_hosts.hosts else order.restart_nodes.batches
+    if max(sizes) == 1 and not order.wave_reason:
+        return []
+    groups = [(size, len(list(waves))) for size, waves in itertools.groupby(sizes)]
+    text = ", ".join(f"{size} ({count} times)" if count > 1 else str(size) for size, count in groups)
+    return [
+        f"Hosts in each wave: {text}; {order.wave_reason}." if order.wave_reason else f"Hosts in each wave: {text}."
+    ]
 
 
 def format_order(steps: Sequence[Mapping[str, Any]]) -> list[str]:

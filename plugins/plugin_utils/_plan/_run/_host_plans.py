@@ -14,7 +14,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ....module_utils import _component_table
 from ....module_utils._components._plan import RESTART, START, UNCHANGED
 from ....module_utils._host_observation import Observation
-from ....module_utils._kubernetes import _node_plan
+from ....module_utils._kubernetes import _node_plan, _wave_limits
 from ....module_utils._kubernetes._node_plan import CORDONED_BY, is_canary
 from ....module_utils._problem import to_one_line
 from ..._action import _base
@@ -23,7 +23,7 @@ from ..._common._facts._cluster_topology import Host, Topology
 from ..._common._facts._node_object import build_node_object
 from ..._observe import _outdated_pods
 from ..._observe._preflight import _upgrade
-from .._rollout import _drain_reasons, _rollout_plan
+from .._rollout import _drain_reasons, _rollout_plan, _waves
 from .._rollout._rollout_plan import HostPlan
 from ._model import Survey
 
@@ -217,6 +217,38 @@ def may_drain(variables: Mapping[str, Any], *, drain: bool) -> bool:
     return drain if setting is None else setting
 
 
+def _list_interrupted_workers(topology: Topology, plans: Mapping[str, HostPlan]) -> list[str]:
+    return [name for name in sorted(plans) if name not in topology["masters"] and plans[name].interrupts_node]
+
+
+def _compute_wave_size(topology: Topology) -> int:
+    """All workers count, so that a limit or the rest of a window does not make the waves smaller."""
+    return _wave_limits.compute_share(len(set(topology["nodes"]).difference(topology["masters"])))
+
+
+def select_drained_in_waves(
+    topology: Topology, hostvars: Mapping[str, Any], plans: Mapping[str, HostPlan]
+) -> list[str]:
+    """Return the drained workers, if the run itself may put several workers into a batch."""
+    workers = _list_interrupted_workers(topology, plans)
+    # The first one goes alone.
+    if min(len(workers) - 1, _compute_wave_size(topology)) < 2:
+        return []
+    if _rollout_plan.read_batch_size([hostvars[name] for name in workers]) != _waves.AUTO:
+        return []
+    return [name for name in workers if plans[name].drained_for_restart]
+
+
+def build_wave_rules(
+    topology: Topology, plans: Mapping[str, HostPlan], *, limits: Sequence[_wave_limits.Limit] | None
+) -> _waves.Rules:
+    """Return what the waves of workers keep to. C(limits) is None if the API has not told them."""
+    stopping = {name: plan for name, plan in plans.items() if plan.stops_pods}
+    drained = {name: topology["hosts"][name]["name"] for name, plan in stopping.items() if plan.drained_for_restart}
+    unguarded = stopping.keys() - drained.keys()
+    return _waves.build_rules(_compute_wave_size(topology), limits=limits, drained=drained, unguarded=unguarded)
+
+
 def order_steps(
     topology: Topology,
     hostvars: Mapping[str, Any],
@@ -224,6 +256,7 @@ def order_steps(
     *,
     returning: Collection[str],
     labeled: Sequence[str] = (),
+    waves: _waves.Rules = _waves.ONE_AT_A_TIME,
 ) -> list[_rollout_plan.RolloutStep]:
     """Put the plans into the order of a rollout. It depends on the leaders, if etcd and the API have named them.
 
@@ -231,7 +264,7 @@ def order_steps(
     """
     masters = topology["masters"]
     observations = collect_observations([*plans, *masters, *topology["etcd"]], hostvars, run=topology["run"])
-    workers = [name for name in sorted(plans) if name not in masters and plans[name].interrupts_node]
+    workers = _list_interrupted_workers(topology, plans)
     etcd_info = _observation.find_registered(hostvars, observations, "etcd_cluster", key="leader")
     drains = any(plan.drained_for_restart for plan in plans.values())
     nodes = collect_observations(labeled if drains else (), hostvars, run=topology["run"])
@@ -243,6 +276,7 @@ def order_steps(
         leaders=_find_controller_leaders(masters, hostvars, observations),
         down={*_find_inactive_components(observations), *_find_unready_api_servers(hostvars, observations)},
         batch=_rollout_plan.read_batch_size([hostvars[name] for name in workers]),
+        waves=waves,
         node_changes={name: _describe_room(topology["hosts"][name], nodes[name]) for name in nodes},
     )
     return _rollout_plan.plan_steps(plans, cluster)

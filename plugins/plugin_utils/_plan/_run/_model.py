@@ -143,6 +143,7 @@ class Changes:
     interrupt_etcd: Hosts = ()  # restart or reboot, so their order depends on the leader
     interrupt_controllers: Hosts = ()  # likewise
     stop_pods: Hosts = ()  # nodes that are drained or rebooted, or end their pods
+    drain_in_waves: Hosts = ()  # the drained workers, if the run itself may put several into a batch
     need_order: Hosts = ()
     verify: Hosts = ()  # observed again at the end
 
@@ -172,10 +173,19 @@ class Order:
     reboot_hosts: Stage = Stage()
     drain_nodes: Hosts = ()  # before their restart or reboot
     end_pods: Hosts = ()  # likewise
+    wave_reason: str = ""  # what keeps drained workers apart
     # master -> its controllers that restart last
     leading: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)
     # host -> the step that restarts or reboots it
     node_steps: Mapping[str, Mapping[str, Any]] = dataclasses.field(default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True)
+class Wave:
+    """How the run takes its next wave of drained nodes."""
+
+    turns: Sequence[Hosts] = ()  # the hosts, or the nodes of pools, that change together
+    reason: str = ""  # why there are several
 
 
 @dataclasses.dataclass(frozen=True)
@@ -267,6 +277,7 @@ class Plan:
     programs: Binaries = Binaries()
     changes: Changes = dataclasses.field(default_factory=Changes)
     order: Order = dataclasses.field(default_factory=Order)
+    wave: Wave = Wave()
     postponed: Postponed = Postponed()
     healing: Healing = Healing()
     replacement: Replacement = Replacement()
@@ -287,6 +298,7 @@ def parse(data: Mapping[str, Any]) -> Plan:
         programs=Binaries(**data["programs"]),
         changes=_parse_changes(data["changes"]),
         order=_parse_order(data["order"]),
+        wave=Wave(**data["wave"]),
         postponed=Postponed(**data["postponed"]),
         healing=Healing(**data["healing"]),
         replacement=Replacement(**data["replacement"]),

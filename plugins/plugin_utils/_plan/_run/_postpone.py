@@ -40,9 +40,12 @@ def postpone_all(plan: _model.Plan) -> _model.Plan:
     )
 
 
-def postpone_nodes(plan: _model.Plan, batch: Collection[str]) -> _model.Plan:
-    """Leave out a batch of the inventory and all later ones, unless the run has begun one of their hosts."""
-    queue = list(plan.order.node_steps)
+def postpone_nodes(plan: _model.Plan, batch: Collection[str], *, finished: Collection[str] = ()) -> _model.Plan:
+    """Leave out a batch of the inventory and all later ones, unless the run has begun one of their hosts.
+
+    C(finished) are the nodes of earlier turns. In a wave that was split, they may come later in the plan.
+    """
+    queue = [name for name in plan.order.node_steps if name not in finished]
     remaining = queue[min(queue.index(name) for name in batch) :]
     if set(remaining).intersection(list_control_plane_hosts(plan)):
         return plan

@@ -108,6 +108,24 @@ def get_earlier_hosts(variables: Mapping[str, Any]) -> list[str]:
     return hosts[: hosts.index(variables["inventory_hostname"])]
 
 
+def is_wave(variables: Mapping[str, Any]) -> bool:
+    """Return whether the run has chosen the current batch of a play, and drains some of its nodes.
+
+    In check mode no pod moves, so the plan still holds.
+    """
+    batch = variables["ansible_play_batch"]
+    if len(batch) == 1 or variables.get("ansible_check_mode"):
+        return False
+    return not set(load_data()["changes"]["drain_in_waves"]).isdisjoint(batch)
+
+
+def list_turns(variables: Mapping[str, Any]) -> list[list[str]]:
+    """Split the current batch of a play into the hosts that change together."""
+    if is_wave(variables):
+        return list(load_data()["wave"]["turns"])
+    return [[str(host) for host in variables["ansible_play_batch"]]]
+
+
 def get_left_out(variables: Mapping[str, Any]) -> list[str]:
     """Return the workers that have failed so far, and that the run goes on without."""
     failed = _get_group(variables, FAILED)

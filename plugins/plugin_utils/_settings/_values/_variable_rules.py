@@ -46,7 +46,7 @@ MAY_BE_EMPTY = (
 
 _MAX_NUMBER = 2**63 - 1
 _WEEK = 7 * 24 * 3600
-_BATCH_SIZE = re.compile(r"[1-9]\d*|(?:[1-9]\d?|100)%", re.ASCII)
+_BATCH_SIZE = re.compile(r"auto|[1-9]\d*|(?:[1-9]\d?|100)%", re.ASCII)
 _KERNEL_MODULE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_-]*")
 # Some names contain the name of a network interface, which may have nearly any character.
 _SYSCTL = re.compile(r"[A-Za-z0-9_*][^\s=]*")
@@ -153,7 +153,9 @@ _NETWORK = ValueRule(
     lambda value: bool(parse_ipv4_network(value) or parse_ipv6_network(value)),
 )
 # Ansible treats 0 as all hosts at once.
-_BATCH = ValueRule("a number of hosts (1 or more), or a percentage from 1% to 100%,", _is_batch_size, per_item=False)
+_BATCH = ValueRule(
+    "auto, a number of hosts (1 or more), or a percentage from 1% to 100%,", _is_batch_size, per_item=False
+)
 
 # Long passphrases prevent brute-force attacks on a copy of the file, because ansible-vault uses only 10,000 rounds of
 # key derivation.

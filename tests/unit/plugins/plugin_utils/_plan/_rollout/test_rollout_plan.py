@@ -137,7 +137,7 @@ def test_batches_of_nodes() -> None:
 @pytest.mark.parametrize(
     ("variables", "size"),
     [
-        pytest.param([{}, {}], "1", id="default"),
+        pytest.param([{}, {}], "auto", id="default"),
         pytest.param([{"workers_batch": 2}, {}], "2", id="workers_batch"),
         pytest.param([{"workers_batch": 2}, {"upgrade_batch": "25%"}], "25%", id="upgrade_batch overrides it"),
         pytest.param([{"upgrade_batch": 3}, {"upgrade_batch": 2}], "3", id="first host by name"),
