@@ -103,6 +103,12 @@ CASES = {
         0,
         long=True,
     ),
+    "waves_with_a_kill_and_a_window": Case(
+        f"masters=1; {'; '.join(f'anna: add w{number}' for number in range(2, 11))}; anna: site; "
+        "anna: reboot reboot_all=true killed=w2:2; anna: reboot window=w5; anna: reboot",
+        0,
+        long=True,
+    ),
     "add_on_of_a_colleague": Case(
         f"{LOCAL}; anna: set addon=a,b; anna: site killed=m1:3; bert: site; bert: set addon=b,c; bert: restore restore_snapshot=last; anna: site; "
         "anna: set addon=none; anna: site addons_remove=shop",

@@ -16,6 +16,7 @@ The methods of the oracle describe the later ones.
 from __future__ import annotations
 
 import dataclasses
+import itertools
 import json
 import re
 from collections.abc import Iterator
@@ -158,6 +159,7 @@ class Oracle:
             self._running_versions,
             self._room,
             self._bans,
+            self._waves,
         )
         found = [Violation(number, text) for number, check in enumerate(checks, start=1) for text in check(run)]
         self._remember(run)
@@ -438,8 +440,9 @@ class Oracle:
 
     def _window(self, run: Run) -> Iterator[str]:
         """11. After the end of a window no worker is begun, and a later window reboots no host again."""
-        last, drained = run.step.value("window"), run.outcome.drained
-        later = drained[drained.index(last) + 1 :] if last in drained else ()
+        last = run.step.value("window")
+        _last_wave, *later_waves = list(itertools.dropwhile(lambda wave: last not in wave, run.outcome.waves)) or [()]
+        later = [name for wave in later_waves for name in wave]
         if workers := sorted(set(later) - self._masters):
             yield f"the window has ended with {last}, but the run has drained {', '.join(workers)}"
         if run.step.verb != "reboot" or run.is_preview:
@@ -485,6 +488,13 @@ class Oracle:
     def _room(self, run: Run) -> Iterator[str]:
         """14. Whatever makes room for pods comes before the first drain."""
         yield from (f"{gain} only after the first drain" for gain in run.outcome.late_room)
+
+    def _waves(self, run: Run) -> Iterator[str]:
+        """16. A master is drained alone, and workers at most a fifth at a time."""
+        most = max(1, len(run.before.listed(run.step.subject, "workers")) // 5)
+        for wave in run.outcome.waves if run.step.verb in ("upgrade", "reboot", "site") else ():
+            if len(wave) > (1 if self._masters.intersection(wave) else most):
+                yield f"the run has drained {', '.join(wave)} at the same time"
 
     def _bans(self, run: Run) -> Iterator[str]:
         """15. After a node has left with exit code 0, each ready API server that is in service bans it."""

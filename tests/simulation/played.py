@@ -135,6 +135,7 @@ class PlayedWorld(World):
             tuple(outages.found),
             interim_hosts=tuple(interim_hosts),
             drained=tuple(given.get("name") for _name, _module, given in calls if given.get("state") == "drained"),
+            waves=tuple(map(tuple, run.waves)),
             rebooted=tuple(name for name, module, _given in calls if module == "shutdown"),
             late_room=_describe_gains(room_at_drains[0], _read_room(self._all())) if room_at_drains else (),
         )

@@ -116,6 +116,7 @@ class Outcome:
         interim_hosts: the name and the state of a host after each change, and before each rollback.
             Only simulated hosts show them.
         drained: the nodes that it has drained, in this order. Likewise.
+        waves: the same, with those together that were cordoned at the same time. Likewise.
         rebooted: the hosts that it has rebooted. Likewise.
         late_room: what has made room for pods after its first drain. Likewise.
     """
@@ -126,6 +127,7 @@ class Outcome:
     failed_requests: tuple[str, ...] = ()
     interim_hosts: tuple[tuple[str, Host], ...] = ()
     drained: tuple[str, ...] = ()
+    waves: tuple[tuple[str, ...], ...] = ()
     rebooted: tuple[str, ...] = ()
     late_room: tuple[str, ...] = ()
 

@@ -10,7 +10,7 @@
 #   Delete the pools that the inventory no longer has  once   delete.yml         nodes_info, pool_definitions, manifests
 #   Make room for pods in the pools                    once   make_room.yml      manifests, pool_definitions, nodes_info, node
 #   Update the pools                                   once   update.yml         manifests, pool_definitions, nodes_info, summary, node, cluster_info,
-#                                                                                applications_info, window, pool_nodes, smoke_test
+#                                                                                applications_info, run_plan, window, pool_nodes, smoke_test
 #
 # `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
 

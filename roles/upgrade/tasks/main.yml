@@ -5,17 +5,16 @@
 # The work begins in playbooks/upgrade.yml, and not here. It uses the role in these steps, between those of other roles.
 # A step runs only if a host needs it.
 #
-#   STEP                                              HOSTS       TASK FILE                MODULES
-#   Read the approved plan, and delete earlier plans  once        plan_file.yml            plan_file
-#   Read the cluster from the API                     once        cluster.yml              cluster_info
-#   Read what can break the upgrade                   once        risks.yml                upgrade_info
-#   Stop unless the plan is the approved one          once        approve_plan.yml         plan_file
-#   Write the order into a file                       once        write_order.yml          copy
-#   Look for a canary before nodes restart            once        check_restarts.yml       cluster_info
-#   Stop if too many nodes have failed                in batches  stop_after_failures.yml  fact_check
-#   Report the nodes that failed                      once        report_failure.yml       fail
-#   Look for a canary that stays cordoned             once        check_canaries.yml       cluster_info
-#   Write the plan files                              once        write_plan.yml           plan_file
+#   STEP                                              HOSTS  TASK FILE           MODULES
+#   Read the approved plan, and delete earlier plans  once   plan_file.yml       plan_file
+#   Read the cluster from the API                     once   cluster.yml         cluster_info
+#   Read what can break the upgrade                   once   risks.yml           upgrade_info
+#   Stop unless the plan is the approved one          once   approve_plan.yml    plan_file
+#   Write the order into a file                       once   write_order.yml     copy
+#   Look for a canary before nodes restart            once   check_restarts.yml  cluster_info
+#   Report the nodes that failed                      once   report_failure.yml  fail
+#   Look for a canary that stays cordoned             once   check_canaries.yml  cluster_info
+#   Write the plan files                              once   write_plan.yml      plan_file
 #
 # `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
 

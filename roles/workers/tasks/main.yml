@@ -9,6 +9,7 @@
 #
 #   STEP                                                         HOSTS       TASK FILE               MODULES
 #   Compare the node                                             together    plan.yml                component_plan
+#   Read what limits the waves                                   once        read_limits.yml         nodes_info
 #   Read which applications are ready                            once        read_applications.yml   applications_info
 #   Check the versions of the other API servers                  together    preflight.yml           api_servers_info
 #   Start the node                                               together    start_or_leave_out.yml  components

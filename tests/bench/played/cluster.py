@@ -49,6 +49,19 @@ class Run:
         return self
 
     @property
+    def waves(self) -> list[list[str]]:
+        """The hosts that were drained, with those together that were cordoned at the same time."""
+        waves: list[list[str]] = [[]]
+        for _host, module, given in self.calls:
+            if module != "node" or given.get("_ansible_check_mode") or not given.get("name"):
+                continue
+            if given.get("state") == "drained":
+                waves[-1].append(given["name"])
+            elif given["name"] in waves[-1]:
+                waves.append([])
+        return [sorted(wave) for wave in waves if wave]
+
+    @property
     def changed(self) -> list[str]:
         return re.findall(r"(?m)^(\S+) +: ok=\d+ +changed=[1-9]", self.output)
 

@@ -48,13 +48,7 @@ def after_first_drain(cluster, change):
 
 def list_waves(run):
     """Return the workers that were drained at the same time, by their numbers."""
-    waves = [[]]
-    for _host, module, given in run.calls:
-        if module == "node" and given.get("state") == "drained":
-            waves[-1].append(int(given["name"][1:]))
-        elif module == "node" and given.get("state") == "uncordoned" and waves[-1]:
-            waves.append([])
-    return [sorted(wave) for wave in waves if wave]
+    return [[int(host[1:]) for host in wave] for wave in run.waves]
 
 
 def count_reads(run):
@@ -112,6 +106,7 @@ def test_one_at_a_time_if_the_pods_cannot_be_read(cluster):
 def test_failure_in_the_first_turn_of_a_wave(cluster, allowed, waves):
     after_first_drain(cluster, lambda: place_database(cluster, 2, 3))
     cluster.change(name(2), fails=["shutdown"])
+    cluster.groups["workers"][name(2)]["reboot_timeout"] = 1
     run = cluster.playbook(*REBOOT, f"--extra-vars=upgrade_max_failures={allowed}")
     assert (run.code, list_waves(run)) == (2, waves), run.output[-4000:]
 
