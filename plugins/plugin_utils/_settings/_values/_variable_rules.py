@@ -191,6 +191,9 @@ RULES: Mapping[str, ValueRule] = {
         "the name of a finding of the preview, such as release:shop/web,",
         re.compile(r"(api|client|pod|release|setting):.+"),
     ),
+    "cluster_accept_downtime": _require_pattern(
+        "NAMESPACE/NAME of an application, such as shop/web or shop/*,", re.compile(r"[a-z0-9*-]+/[a-z0-9*.-]+")
+    ),
     "cluster_api_virtual_router_id": _require_range("a number", 0, 255),
     "cluster_history_length": _require_range("a number of runs", 1),
     "cluster_lock_timeout": _require_range("a number of seconds", 0),

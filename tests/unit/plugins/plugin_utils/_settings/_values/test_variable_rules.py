@@ -109,6 +109,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
         ["3s", "1m30s", "1.5s", ".5s", "0", "250ms", "90µs"],
         ["soon", "", "3", "-3s", "3 s", "3s\n", "3d", None],
     ),
+    "cluster_accept_downtime": ([[], ["shop/web", "*/*"]], [["web"], ["true"], ["Deployment shop/web"]]),
     "cluster_size": ([0, 2000], [-1]),
     "cluster_window_end": (["", "04:00", "2027-03-01T04:00+01:00"], ["25:00", "tomorrow", "240"]),
     "cluster_window_timezone": (["", "UTC", "Europe/Berlin"], ["Europe/Atlantis", "../etc/passwd"]),
