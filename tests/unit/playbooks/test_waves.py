@@ -87,7 +87,11 @@ def test_approved_plan_holds_although_pods_move_before_and_during_the_run(cluste
 
 
 def test_one_at_a_time_after_a_pending_pod(cluster):
-    cluster.change(name(2), leaves_pod_pending=True)
+    def leave_pod_pending(_host, _module, given, answer):
+        if (given.get("state"), given.get("name")) == ("drained", name(2)):
+            answer.update(moved=["Deployment shop/web"], pending=["Deployment shop/web"])
+
+    cluster.watch = leave_pod_pending
     assert list_waves(cluster.playbook(*REBOOT).ok()) == [[1], [2, 3, 4], [5], [6], [7]]
 
 
