@@ -30,10 +30,21 @@ def _list_drained_nodes(task_vars: Mapping[str, Any], settings: _drain_settings.
         setting = _drain_reasons.read_setting(hostvars[host], playbook_drains=True)
         if host not in survey.rebuild_runtime and _upgrade_scope.expects_drain(observation, topology, setting=setting):
             names.append(topology["hosts"][host]["name"])
-    if survey.pool_master and settings.drains_pools(playbook_drains=True):
-        version = f"v{_upgrade_scope.get_target(topology)}"
+    if survey.pool_master:
+        version = str(_upgrade_scope.get_target(topology))
         nodes = task_vars["upgrade_cluster"].get("nodes", [])
-        names += [node["name"] for node in nodes if POOL in node["labels"] and node["version"] != version]
+        # Their pods are read only before their update.
+        outdated = [
+            {**node, "rejected_pods": {}}
+            for node in nodes
+            if POOL in node["labels"] and node["version"] != f"v{version}"
+        ]
+        names += _drain_reasons.select_pool_nodes(
+            outdated,
+            setting=_drain_reasons.read_setting(settings.read_for_all_pools(), playbook_drains=True),
+            upgrades=True,
+            versions={**topology["versions"], "kubernetes": version},
+        )
     return list(dict.fromkeys(names))
 
 

@@ -17,6 +17,11 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._api
 options:
+  pool_revisions:
+    description:
+      - Internal. The revision of each pool. A node that has another one is returned with RV(nodes[].rejected_pods).
+    type: dict
+    default: {}
   required:
     description:
       - Internal. If V(false), the task returns RV(problem) instead of failing, also if the master is unreachable.
@@ -92,6 +97,10 @@ nodes:
     annotations:
       description: Its annotations that start with C(quorate.io/).
       type: dict
+    rejected_pods:
+      description: Internal. Why a restart of its kubelet would kill each pod. Null if the pods could not be read.
+      returned: with O(pool_revisions)
+      type: dict
     finalizers:
       description: Internal. What keeps it from going away.
       returned: if it has been deleted
@@ -119,15 +128,27 @@ executions:
 from typing import Any
 
 from ..module_utils import _module
-from ..module_utils._kubernetes import _client, _node_plan, _volumes, _wave_limits
+from ..module_utils._kubernetes import _admission, _client, _node_plan, _volumes, _wave_limits
+from ..module_utils._pools import _model as _pools_model
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,
+    "pool_revisions": {"type": "dict", "default": {}},
     "volumes": {"type": "bool", "default": False},
     "wave_limits": {"type": "bool", "default": False},
     # For the action plugin.
     "required": {"type": "bool", "default": True},
 }
+
+
+def summarize(client: _client.Client, nodes: list[dict[str, Any]], revisions: dict[str, str]) -> list[dict[str, Any]]:
+    """Summarize the nodes, and read the pods of those that their pool is about to update."""
+    summaries = {summary["name"]: summary for summary in _node_plan.summarize_nodes(nodes)}
+    for node in nodes:
+        wanted = revisions.get(_pools_model.get_label(node, _pools_model.POOL))
+        if wanted and wanted != _pools_model.get_annotation(node, _pools_model.REVISION):
+            summaries[node["metadata"]["name"]]["rejected_pods"] = _admission.read_rejected_pods(client, node)
+    return list(summaries.values())
 
 
 def read_volumes(params: dict[str, Any], nodes: list[dict[str, Any]]) -> dict[str, Any]:
@@ -144,9 +165,10 @@ def main() -> None:
     with module.failing_on(_client.KubernetesError):
         client = _client.build_module_client(module.params)
         nodes = client.list_objects(_client.NODES.path())
+        summaries = summarize(client, nodes, module.params["pool_revisions"])
         volumes = read_volumes(module.params, nodes) if module.params["volumes"] else {}
         limits = {"wave_limits": _wave_limits.read(client, nodes)} if module.params["wave_limits"] else {}
-    module.exit_json(changed=False, nodes=_node_plan.summarize_nodes(nodes), **volumes, **limits)
+    module.exit_json(changed=False, nodes=summaries, **volumes, **limits)
 
 
 if __name__ == "__main__":

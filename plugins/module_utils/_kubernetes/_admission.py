@@ -11,14 +11,24 @@ and sysctls are not judged: the same settings of kubelet have admitted them befo
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import Optional
 
-from . import _placement, _readiness
+from . import _client, _placement, _readiness
 from ._model import KubernetesObject
 
 MIRROR = "kubernetes.io/config.mirror"
 OS_LABEL = "kubernetes.io/os"
 CRITICAL_PRIORITY = 2_000_000_000
 MEMORY_PRESSURE_TAINT = {"key": "node.kubernetes.io/memory-pressure", "effect": "NoSchedule"}
+
+
+def read_rejected_pods(client: _client.Client, node: KubernetesObject) -> Optional[dict[str, str]]:
+    """Return L(find_rejected_pods) for the pods of a Node. None if the API does not list them."""
+    query = _client.select_by_field("spec.nodeName", node["metadata"]["name"])
+    try:
+        return find_rejected_pods(node, _client.iterate_objects(client, _client.PODS.path(), query=query))
+    except _client.KubernetesError:
+        return None
 
 
 def find_rejected_pods(node: KubernetesObject, pods: Iterable[KubernetesObject]) -> dict[str, str]:

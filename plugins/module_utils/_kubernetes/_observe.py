@@ -58,11 +58,10 @@ def read_rejected_pods(node: Node, server: str) -> dict[str, str] | None:
     """Return the pods of the host's Node that a restart of kubelet would kill. None if the API does not list them."""
     try:
         context = _http.create_tls_context(ca=KUBERNETES_CA, certificate=KUBELET_CERTIFICATE, key=KUBELET_KEY)
-        client = _client.Client(server, context=context, timeout=_http.OBSERVATION_TIMEOUT, retry_seconds=0)
-        query = _client.select_by_field("spec.nodeName", node["metadata"]["name"])
-        return _admission.find_rejected_pods(node, _client.iterate_objects(client, _client.PODS.path(), query=query))
-    except (_host.HostError, _client.KubernetesError):
+    except _host.HostError:
         return None
+    client = _client.Client(server, context=context, timeout=_http.OBSERVATION_TIMEOUT, retry_seconds=0)
+    return _admission.read_rejected_pods(client, node)
 
 
 def read_object_digests(server: str | None) -> dict[str, str | None] | None:

@@ -11,6 +11,7 @@
         server: "{{ __pools_server }}"
         pki_directory: "{{ pools_pki_directory }}"
         pki_passphrase: "{{ pools_pki_passphrase }}"
+        pool_revisions: "{{ __pools_revisions }}"
       register: __pools_read
 
     - name: Note that labels and taints differ
@@ -27,7 +28,7 @@
       quorate.kubernetes.plan_note:
         kind: pools
         name: nodes
-        action: "{{ 'drain_and_update' if __pools_drains else 'update' }}"
+        action: "{{ 'drain_and_update' if __pools_drained_batches | length > 0 else 'update' }}"
         content: ["{{ __pools_revisions }}"]
         details: "{{ __pools_plan.batches | flatten + __pools_plan.not_ready }}"
         of_cluster: true

@@ -1,6 +1,6 @@
 ---
 # An autoscaler may delete these nodes at any time.
-- name: "Drain {{ __pools_batch | join(', ') }}"
+- name: "Drain {{ ([__pools_drained | join(', ') or 'no node'] + __pools_drain_reasons) | join('; ') }}"
   quorate.kubernetes.node:
     server: "{{ __pools_server }}"
     pki_directory: "{{ pools_pki_directory }}"
@@ -11,8 +11,10 @@
     uncordon_on_failure: true
     wait_timeout: "{{ __pools_drain.timeout }}"
   vars:
-    __pools_drain: "{{ lookup('quorate.kubernetes.drain_settings', __pools_batch, nodes=__pools_read.nodes) }}"
-  when: __pools_drains
+    __pools_drained: "{{ __pools_batch | select('in', __pools_drains) | list }}"
+    __pools_drain_reasons: "{{ __pools_drained | map('extract', __pools_drains) | select | unique | list }}"
+    __pools_drain: "{{ lookup('quorate.kubernetes.drain_settings', __pools_drained, nodes=__pools_read.nodes) }}"
+  when: __pools_drained | length > 0
 
 - name: Mark the canary
   ansible.builtin.include_role:

@@ -4,6 +4,7 @@
     server: "{{ __pools_server }}"
     pki_directory: "{{ pools_pki_directory }}"
     pki_passphrase: "{{ pools_pki_passphrase }}"
+    pool_revisions: "{{ __pools_revisions }}"
   register: __pools_read
 
 - name: Note that pods wait for a worker
@@ -34,7 +35,7 @@
   ansible.builtin.include_role:
     name: quorate.kubernetes.addons
     tasks_from: make_room
-  when: __pools_drains and __pools_plan.batches | length > 0 and not lookup('quorate.kubernetes.plan', 'run.drains_hosts')
+  when: __pools_drained_batches | length > 0 and not lookup('quorate.kubernetes.plan', 'run.drains_hosts')
 
 - name: Read what limits the waves
   ansible.builtin.include_role:
@@ -47,8 +48,8 @@
     server: "{{ __pools_server }}"
     pki_directory: "{{ pools_pki_directory }}"
     pki_passphrase: "{{ pools_pki_passphrase }}"
-    drains: "{{ query('quorate.kubernetes.drain_settings', *__pools_plan.batches, nodes=__pools_read.nodes) }}"
-  when: __pools_drains and __pools_plan.batches | length > 0
+    drains: "{{ query('quorate.kubernetes.drain_settings', *__pools_drained_batches, nodes=__pools_read.nodes) }}"
+  when: __pools_drained_batches | length > 0
 
 # The canaries come first.
 - name: Update each wave

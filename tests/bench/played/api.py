@@ -12,11 +12,13 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import (
+    _admission,
     _api_servers,
     _cluster_state,
     _node_plan,
     _object_record,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status._observe import PROBES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption, _objects
 from tests import snapshots
@@ -285,6 +287,10 @@ class Server(Member):
     def nodes_info(self, given):
         self._server(given)
         result = {"nodes": _node_plan.summarize_nodes(self.nodes().values())}
+        for summary in result["nodes"]:
+            if summary["labels"].get(POOL) in given.get("pool_revisions", {}):
+                state = self.other(summary["name"]).state
+                summary["rejected_pods"] = _admission.find_rejected_pods(state["node"], state.get("pods", []))
         if given.get("volumes"):
             result["volumes"] = {
                 host.name: host.state["volumes"] for host in self.everyone() if host.state.get("volumes")

@@ -8,6 +8,8 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _admission, _client
+
 from . import harness
 from .test_addons import run_role
 
@@ -305,6 +307,21 @@ def test_action_plugin(cluster: harness.Cluster) -> None:
     assert "PRIVATE KEY" not in done["output"]
     predicted = cluster.run_playbook("node", name="p1", labels={}, pki_directory="/nonexistent", check_mode=True)
     assert (predicted["changed"], predicted["executions"]) == (True, 0)
+
+
+def test_kubelet_may_read_which_pods_its_restart_would_kill(cluster: harness.Cluster, namespace: str) -> None:
+    cluster.create_node("k1")
+    cluster.kubectl("label", "node", "k1", "disk=ssd")
+    cluster.create(
+        pod("fixed", namespace=namespace, node="k1", nodeSelector={"disk": "ssd"}),
+        pod("free", namespace=namespace, node="k1"),
+    )
+    kubelet = _client.build_module_client(cluster.access(user="system:node:k1", group="system:nodes"))
+    assert _admission.read_rejected_pods(kubelet, cluster.get("node", "k1")) == {}
+    cluster.kubectl("label", "node", "k1", "disk-")
+    assert list(_admission.read_rejected_pods(kubelet, cluster.get("node", "k1")) or ()) == [f"{namespace}/fixed"]
+    stranger = _client.build_module_client(cluster.access(user="system:node:k2", group="system:nodes"))
+    assert _admission.read_rejected_pods(stranger, cluster.get("node", "k1")) is None
 
 
 def test_nodes_info(cluster: harness.Cluster) -> None:

@@ -9,6 +9,8 @@ import pytest
 
 from tests.bench.played.cluster import Cluster
 
+from .test_canary import add_pool_node, list_releases
+
 pytestmark = pytest.mark.long
 
 UNFIT = {"metadata": {"namespace": "shop", "name": "web"}, "spec": {"nodeSelector": {"disk": "ssd"}}}
@@ -39,7 +41,8 @@ def set_next_patch(cluster):
 
 
 def list_drains(run):
-    return [given["name"] for _host, module, given in run.calls if module == "node" and given.get("state") == "drained"]
+    calls = [given for _host, module, given in run.calls if module == "node" and given.get("state") == "drained"]
+    return [node["name"] for given in calls for node in given.get("nodes") or [given]]
 
 
 def test_patch_drains_only_the_node_whose_pod_would_be_killed(cluster, tmp_path):
@@ -61,6 +64,12 @@ def test_patch_drains_only_the_node_whose_pod_would_be_killed(cluster, tmp_path)
 
 def test_site_drains_it_too_before_it_restarts_kubelet(cluster):
     cluster.variables["workers_kubelet_flags"] = {"v": 3}
+    cluster.variables["cluster_pools"] = {"web": {"network": "10.0.1.0/24", "maximum": 5}}
+    cluster.variables["artifacts_mirror"] = "https://mirror.example.com"
+    for number in (1, 2):
+        add_pool_node(cluster, f"web-{number}", address=f"10.0.1.{number}")
+    cluster.change("web-2", pods=[UNFIT])
     run = cluster.playbook("site").ok()
-    assert list_drains(run) == ["w0002"]
+    assert (list_drains(run), list_releases(run)) == (["w0002", "web-2"], ["web-1", "web-2"])
+    assert "Drain web-2; a restarted kubelet would kill the pod shop/web" in run.output
     assert EXPLAINED in run.output

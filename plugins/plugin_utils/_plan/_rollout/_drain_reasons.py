@@ -8,15 +8,17 @@ Containers keep running while kubelet restarts. Kubernetes asks for a drain only
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any, Optional
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ....module_utils import _component_table, _version
+from ....module_utils._pools import _model as _pools_model
 from ....module_utils._problem import to_one_line
 
 RUNTIME_COMPONENTS = tuple(_component_table.list_role_components("container_runtime"))
+RUNTIME_PACKAGES = ("runc", *(_component_table.get_component_packages()[name] for name in RUNTIME_COMPONENTS))
 
 
 def read_setting(variables: Mapping[str, Any], *, playbook_drains: bool) -> Optional[bool]:
@@ -64,6 +66,40 @@ def explain_upgrade(
     if rejected_pods is None:
         return "its pods could not be checked"
     return explain_restart(rejected_pods)
+
+
+def select_pool_nodes(
+    nodes: Iterable[Mapping[str, Any]], *, setting: Optional[bool], upgrades: bool, versions: Mapping[str, str]
+) -> dict[str, str]:
+    """Return the nodes of pools that are drained before an update. Each has its reason, unless the user wants it.
+
+    Args:
+        nodes: as the module nodes_info returns them.
+        setting: the result of L(read_setting) for pools.
+        upgrades: whether the playbook may change versions.
+        versions: the wanted version of each package.
+    """
+    if setting is not None:
+        return {node["name"]: "" for node in nodes if setting}
+    reasons = {node["name"]: _explain_pool_node(node, upgrades=upgrades, versions=versions) for node in nodes}
+    return {name: reason for name, reason in reasons.items() if reason}
+
+
+def _explain_pool_node(node: Mapping[str, Any], *, upgrades: bool, versions: Mapping[str, str]) -> str:
+    if not upgrades:
+        return explain_restart(node.get("rejected_pods"))
+    running = _pools_model.parse_versions(node["annotations"].get(_pools_model.VERSIONS, ""))
+    runtime = {package: running[package] for package in RUNTIME_PACKAGES if package in running}
+    reason = explain_upgrade(
+        kubelet=node["version"].removeprefix("v"),
+        wanted=versions["kubernetes"],
+        changes_runtime=any(versions[package] != version for package, version in runtime.items()),
+        # In a pool, no run replaces the outdated pods that a drain leaves.
+        has_outdated_pods=False,
+        rejected_pods=node.get("rejected_pods"),
+    )
+    # The agents of formats 1 to 8 report no versions.
+    return reason or ("" if runtime else "the version of its container runtime is not known")
 
 
 def explain_restart(rejected_pods: Optional[Mapping[str, str]]) -> str:

@@ -113,10 +113,9 @@ class DrainSettings:
                 return self._get_host(master).evaluate_for_roles(replacement)
         return own.evaluate_for_roles(name) if host else self._read_for_pool(pool, name)
 
-    def drains_pools(self, *, playbook_drains: bool) -> bool:
-        """Return whether the nodes of pools are drained before their update."""
-        setting = self._read_for_pool(NO_POOL, "upgrade_drain" if playbook_drains else "workers_drain")
-        return playbook_drains if setting is None else bool(setting)
+    def read_for_all_pools(self) -> dict[str, Any]:
+        """Return the variables that say whether the nodes of pools are drained before their update."""
+        return {name: self._read_for_pool(NO_POOL, name) for name in ("upgrade_drain", "workers_drain")}
 
     def _read_for_pool(self, pool: str, name: str) -> Any:
         if (pool, name) not in self._pool_values:
