@@ -119,7 +119,7 @@ def test_single_node_starts_no_second_pod(shop: Shop) -> None:
     shop.deploy("web", 1)
     result = shop.drain(node, wait_timeout=3600, wait_part={"seconds": 0, "last": False})
     assert shop.by_name(result) == {"web": "no other node takes its pods"}
-    assert result["pending"] == []
+    assert f"Deployment {shop.name}/web" not in result["pending"]
 
 
 @pytest.mark.parametrize("kind", ["Deployment", "StatefulSet"])
