@@ -10,6 +10,7 @@
     skip_missing: true
     uncordon_on_failure: true
     wait_timeout: "{{ __pools_drain.timeout }}"
+  register: __pools_evicted
   vars:
     __pools_drained: "{{ __pools_batch | select('in', __pools_drains) | list }}"
     __pools_drain_reasons: "{{ __pools_drained | map('extract', __pools_drains) | select | unique | list }}"
@@ -51,3 +52,13 @@
   vars:
     __smoke_test_canary: "{{ __pools_batch[0] }}"
   when: __pools_batch[0] in __pools_plan.canaries
+
+- name: Wait for the applications that have moved
+  quorate.kubernetes.applications_info:
+    server: "{{ __pools_server }}"
+    pki_directory: "{{ pools_pki_directory }}"
+    pki_passphrase: "{{ pools_pki_passphrase }}"
+    moment: moved
+    moved: "{{ __pools_evicted.moved }}"
+    wait_timeout: "{{ lookup('quorate.kubernetes.drain_settings', __pools_batch, nodes=__pools_read.nodes).timeout }}"
+  when: __pools_evicted.moved | default([]) | length > 0

@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes imp
     _node_plan,
     _object_record,
 )
+from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._replicas import Workload
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status._observe import PROBES
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption, _objects
@@ -274,6 +275,8 @@ class Server(Member):
             name: line for name in given.get("wait_ready", ()) for line in _node_plan.describe_not_ready([name], nodes)
         }
         result = {**_node_plan.build_result(changes), "waiting": [], "daemonset_pods": [], "not_ready": late}
+        if given.get("state") == "drained" and not given.get(CHECK):
+            result["moved"] = [name for name, one in self._applications().items() if one.get("node") in nodes]
         return {**result, "failed": True, "msg": ". ".join(late.values())} if late and not given.get(CHECK) else result
 
     def smoke_test(self, given):
@@ -363,15 +366,21 @@ class Server(Member):
     def applications_info(self, given):
         """A test may write the applications into /applications.json of a master, each with its node and its state."""
         self._server(given)
-        path = self.path("/applications.json")
-        applications = json.loads(path.read_text()) if path.exists() else {"Deployment kube-system/coredns": {}}
-        if given.get("moment") == "after":
-            broken = [name for name in given["wait_ready"] if applications[name].get("breaks")]
-            return {"waiting": [f"{name}: 0 of 1 pods are ready" for name in broken]}
+        applications = self._applications()
+        if given.get("moment", "before") != "before":
+            broken = {name: "0 of 1 pods are ready" for name in given["wait_ready"] if applications[name].get("breaks")}
+            accepted = {name: broken[name] for name in broken if Workload.parse(name).matches(given["accept_downtime"])}
+            missing = {name: state for name, state in broken.items() if name not in accepted}
+            waiting = [f"{name}: {state}" for name, state in missing.items()]
+            return {"waiting": waiting, "missing": missing, "tolerated": accepted}
         options = {node: entry for batch in given.get("batches", ()) for node, entry in batch.items()}
         nodes = {name: one["node"] for name, one in applications.items() if one.get("node") in options}
         down = [name for name, node in nodes.items() if not (options[node]["drained"] and options[node]["surge"])]
-        return {"ready": list(applications), "downtime": dict.fromkeys(down, "it has one replica")}
+        return {"ready": dict.fromkeys(applications, (1, 1)), "downtime": dict.fromkeys(down, "it has one replica")}
+
+    def _applications(self) -> dict[str, dict]:
+        path = self.path("/applications.json")
+        return json.loads(path.read_text()) if path.exists() else {"Deployment kube-system/coredns": {}}
 
     def audit_log_info(self, given):
         # Few runs need it.
