@@ -118,12 +118,24 @@ def read_pods() -> dict[str, Pod]:
     return pods
 
 
-def read_ports(settings: argparse.Namespace, *, known: Mapping[str, Pod]) -> Ports:
+def read_bridges(known: Ports) -> dict[str, str]:
+    """Return the bridge of each veth interface that has one.
+
+    A listing can miss an interface while others come and go, which would cut its pod off. So known ones are read by name.
+    """
+    listed = map(os.path.basename, glob.glob("/sys/class/net/veth*"))
+    bridges = {}
+    for port in {*listed, *known.checked, *known.unchecked, *known.unknown}:
+        with contextlib.suppress(OSError):
+            bridges[port] = os.path.basename(os.readlink(f"/sys/class/net/{port}/brport/bridge"))
+    return bridges
+
+
+def read_ports(settings: argparse.Namespace, *, known: Ports) -> Ports:
     """Sort the ports of all bridges. A known pod keeps its addresses if somebody deletes its result."""
-    pods = {**known, **read_pods()}
+    pods = {**known.checked, **read_pods()}
     ports = Ports({}, set(), set())
-    for path in glob.glob("/sys/class/net/*/brif/veth*"):
-        bridge, _brif, port = path.split("/")[-3:]
+    for port, bridge in read_bridges(known).items():
         if not re.fullmatch(r"[\w.-]+", port, re.ASCII):
             continue  # nft would misread the name.
         if bridge != settings.bridge:
@@ -278,7 +290,7 @@ def count_refusals(ports: Ports, *, rules_path: str, seconds: float) -> dict[str
 
 def find_losses(settings: argparse.Namespace) -> Iterator[str]:
     """Describe the pods that are not checked now, and that would lose traffic."""
-    ports = read_ports(settings, known={})
+    ports = read_ports(settings, known=Ports({}, set(), set()))
     affected = {*ports.checked, *ports.unknown}
     if read_table_handle():
         [unchecked] = list_objects(TABLE, "set")
@@ -296,7 +308,7 @@ def find_losses(settings: argparse.Namespace) -> Iterator[str]:
     if packets["input"]:
         yield "A pod has sent packets with the protocol and port of flannel's tunnel out of the pod network."
     # A pod that was starting has its result by now.
-    for port in sorted(affected & read_ports(settings, known={}).unknown):
+    for port in sorted(affected & read_ports(settings, known=ports).unknown):
         yield (
             f"The container runtime has no addresses for the interface {port} of {settings.bridge}. "
             "Replace its pod, or delete the interface."
@@ -313,7 +325,7 @@ class SourceCheck:
 
     def load(self) -> None:
         forward_lldp(self._settings.bridge)
-        self.ports = read_ports(self._settings, known=self.ports.checked)
+        self.ports = read_ports(self._settings, known=self.ports)
         load_table(TABLE, self.ports, rules_path=self._settings.rules, verdict="drop")
         self._handle = read_table_handle()
         sys.stderr.write("Loaded the rules.\n")
@@ -322,7 +334,7 @@ class SourceCheck:
 
     def update(self) -> None:
         forward_lldp(self._settings.bridge)
-        ports = read_ports(self._settings, known=self.ports.checked)
+        ports = read_ports(self._settings, known=self.ports)
         if commands := list(format_changes(TABLE, self.ports, ports)):
             run_transaction(commands)
         self.ports = ports
