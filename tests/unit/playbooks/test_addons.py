@@ -9,6 +9,8 @@ import pytest
 from tests.bench.played.cluster import Cluster
 from tests.bench.played.machine import CHECK
 
+pytestmark = pytest.mark.long
+
 
 def shop(*names):
     return {
@@ -39,7 +41,6 @@ def colleague(built, tmp_path):
     return built.copy(tmp_path)
 
 
-@pytest.mark.long
 def test_unchanged_add_ons_cost_no_call(colleague):
     run = colleague.playbook("site").ok()
     assert (run.changed, {"manifests", "addon_records"} & {module for _host, module, _given in run.calls}) == (
@@ -48,7 +49,6 @@ def test_unchanged_add_ons_cost_no_call(colleague):
     )
 
 
-@pytest.mark.long
 def test_outdated_checkout_stops_before_any_change_and_deletes_when_told(colleague):
     colleague.variables |= {"addons_extra": shop("a"), "workers_kubelet_flags": {"v": 3}}
     run = colleague.playbook("site")
@@ -63,7 +63,6 @@ def test_outdated_checkout_stops_before_any_change_and_deletes_when_told(colleag
     assert objects(colleague) == []
 
 
-@pytest.mark.long
 def test_approved_plan_deletes_from_another_checkout(built, tmp_path):
     planner, plan = built.copy(tmp_path / "plan"), tmp_path / "plan.json"
     planner.variables["addons_extra"] = shop("a", "c")
@@ -75,7 +74,6 @@ def test_approved_plan_deletes_from_another_checkout(built, tmp_path):
     assert objects(applier) == ["a", "c"]
 
 
-@pytest.mark.long
 def test_add_on_without_a_record_is_reported_and_dns_is_never_deleted(colleague):
     def deleted(run):
         return {
@@ -117,7 +115,6 @@ def test_definitions_come_first_and_the_other_objects_last(colleague):
     ]
 
 
-@pytest.mark.long
 def test_headlamp_stays_while_another_master_has_it(tmp_path):
     cluster = Cluster(tmp_path, masters=3)
     cluster.groups["workers"]["m1"] = {}

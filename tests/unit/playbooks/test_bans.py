@@ -9,11 +9,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
 from tests.bench.played.cluster import Cluster
 
+pytestmark = pytest.mark.long
+
 WORKER = "w0001"
 MASTERS = ["m1", "m2", "m3"]
 REMOVE = ("remove", f"--extra-vars=remove_hosts={WORKER}")
 RESET = ("reset", f"--limit={WORKER}", "--extra-vars=reset_confirmed=true")
-LONG = pytest.mark.long
 
 
 @pytest.fixture(scope="module")
@@ -81,7 +82,7 @@ def test_name_is_used_again_and_banned_again_also_without_its_node(cluster):
     assert list_refusing(cluster, second) == MASTERS
 
 
-@pytest.mark.parametrize("command", [pytest.param(REMOVE, marks=LONG), RESET], ids=["remove", "reset"])
+@pytest.mark.parametrize("command", [REMOVE, RESET], ids=["remove", "reset"])
 def test_master_that_is_down_gets_the_ban_later(cluster, command):
     subjects = read_subjects(cluster, WORKER)
     cluster.change("m1", dead=True)
@@ -96,7 +97,6 @@ def test_master_that_is_down_gets_the_ban_later(cluster, command):
     assert list_refusing(cluster, subjects) == MASTERS
 
 
-@LONG
 @pytest.mark.parametrize("command", [REMOVE, RESET], ids=["remove", "reset"])
 def test_preview_bans_nothing_and_a_repeated_run_adds_nothing(cluster, command):
     subjects = read_subjects(cluster, WORKER)
@@ -110,7 +110,6 @@ def test_preview_bans_nothing_and_a_repeated_run_adds_nothing(cluster, command):
     assert (record.read_text(), list_refusing(cluster, subjects)) == (recorded, MASTERS)
 
 
-@LONG
 def test_remove_goes_on_with_an_authorization_file_of_the_user(cluster):
     cluster.groups["masters"]["m2"]["masters_api_server_flags"] = {"authorization-config": "/etc/own.yaml"}
     run = cluster.playbook(*REMOVE).ok()
@@ -118,7 +117,6 @@ def test_remove_goes_on_with_an_authorization_file_of_the_user(cluster):
     assert "The API server of m2 has your own authorization-config" in read_summary(run)
 
 
-@LONG
 def test_removed_master_loses_its_node_and_keeps_the_keys_that_the_summary_names(cluster):
     subjects = read_subjects(cluster, "m3")
     run = cluster.playbook("remove", "--extra-vars=remove_hosts=m3").ok()
@@ -126,7 +124,6 @@ def test_removed_master_loses_its_node_and_keeps_the_keys_that_the_summary_names
     assert "These keys of m3 stay valid" in read_summary(run)
 
 
-@LONG
 def test_forced_reset_without_a_master_leaves_the_ban_to_the_next_run(cluster):
     subjects = read_subjects(cluster, WORKER)
     for name in MASTERS:

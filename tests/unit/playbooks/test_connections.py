@@ -8,6 +8,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._host._tcp impo
 from tests.bench.played.cluster import Cluster
 from tests.bench.played.connections import VXLAN
 
+pytestmark = pytest.mark.long
+
 
 def get_last_lines(run):
     assert run.code == 2, run.output[-4000:]
@@ -45,7 +47,6 @@ def built(tmp_path_factory):
     return cluster
 
 
-@pytest.mark.long
 def test_limit_does_not_hide_a_worker_and_a_dead_one_is_not_blamed(built, tmp_path):
     cluster = built.copy(tmp_path)
     [new] = cluster.add_workers(1)
@@ -64,7 +65,6 @@ def test_limit_does_not_hide_a_worker_and_a_dead_one_is_not_blamed(built, tmp_pa
     assert not cluster.host(new).state["unchecked"]
 
 
-@pytest.mark.long
 def test_new_worker_waits_for_peers_whose_flanneld_backs_off(built, tmp_path):
     cluster = built.copy(tmp_path)
     [new] = cluster.add_workers(1)
@@ -79,7 +79,6 @@ def test_new_worker_waits_for_peers_whose_flanneld_backs_off(built, tmp_path):
     assert not cluster.host(new).state["unchecked"]
 
 
-@pytest.mark.long
 def test_check_can_be_turned_off_and_no_preview_makes_it(built, tmp_path):
     cluster = built.copy(tmp_path)
     [new] = cluster.add_workers(1)
@@ -88,7 +87,6 @@ def test_check_can_be_turned_off_and_no_preview_makes_it(built, tmp_path):
         assert list_probed(cluster.playbook("site", f"--limit={new}", option).ok()) == []
 
 
-@pytest.mark.long
 def test_host_that_cannot_be_checked_does_not_pass(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
     cluster.add_workers(1)
@@ -102,7 +100,6 @@ def test_host_that_cannot_be_checked_does_not_pass(tmp_path):
     assert cluster.host("w0001").state["unchecked"]
 
 
-@pytest.mark.long
 def test_run_says_that_it_has_not_checked_the_cni_of_the_user(tmp_path):
     cluster = Cluster(tmp_path, masters=1)
     cluster.add_workers(1)

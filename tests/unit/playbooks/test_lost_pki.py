@@ -12,6 +12,8 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki imp
 from tests.bench.played.cluster import Cluster
 from tests.company_root import CompanyRoot, openssl
 
+pytestmark = pytest.mark.long
+
 BEGIN = ("--extra-vars=rotate_lost=pki", "--extra-vars=rotate_until=add")
 IGNORE_CLIENTS = "--extra-vars=rotate_ignore_outdated_clients=true"
 FINISH = ("--extra-vars=rotate_lost=pki", IGNORE_CLIENTS)
@@ -69,7 +71,6 @@ def test_site_names_the_command_and_its_preview_writes_nothing(cluster):
     assert not (cluster.inventory / "pki").exists()
 
 
-@pytest.mark.long
 def test_killed_recovery_goes_on_and_keeps_keys_and_defaults(cluster):
     former = lose_control_node(cluster)
     # As in the README. The file is lost too.
@@ -86,7 +87,6 @@ def test_killed_recovery_goes_on_and_keeps_keys_and_defaults(cluster):
     assert "is not lost" in refusal(cluster, "rotate_ca", *BEGIN)
 
 
-@pytest.mark.long
 def test_masters_without_a_copy_show_the_defaults(cluster):
     former = lose_control_node(cluster)
     # Earlier versions have stored no copy. The signature is now wrong too, as if by a lost key of a rotation.
@@ -100,7 +100,6 @@ def test_masters_without_a_copy_show_the_defaults(cluster):
     assert {name for name in recorded if derived[name] != recorded[name]} == {"label", "merged_eviction", "pool_checks"}
 
 
-@pytest.mark.long
 def test_lost_passphrase_needs_its_own_confirmation_and_deletes_nothing(cluster):
     cluster.variables |= {
         "pki_passphrase": "the passphrase that gets lost",
@@ -117,7 +116,6 @@ def test_lost_passphrase_needs_its_own_confirmation_and_deletes_nothing(cluster)
     assert archive in set(cluster.inventory.rglob("*.pki.vault")) > {archive}
 
 
-@pytest.mark.long
 @pytest.mark.lab
 def test_backup_storage_is_a_copy_until_its_passphrase_is_lost(cluster):
     old, new = cluster.folder / "storage", cluster.folder / "new-storage"
@@ -144,7 +142,6 @@ def test_backup_storage_is_a_copy_until_its_passphrase_is_lost(cluster):
     assert_recovered(cluster, former)
 
 
-@pytest.mark.long
 def test_external_etcd_and_pools_recover_from_the_middle_of_a_rotation(tmp_path):
     cluster = Cluster(tmp_path, masters=2)
     cluster.groups["etcd"] = {}
@@ -167,7 +164,6 @@ def test_external_etcd_and_pools_recover_from_the_middle_of_a_rotation(tmp_path)
     assert cluster.playbook("site").ok().changed == []
 
 
-@pytest.mark.long
 def test_ca_of_a_company_stays_below_its_root(tmp_path):
     cluster, root = Cluster(tmp_path, masters=1), CompanyRoot(tmp_path)
     ca = cluster.inventory / "pki/kubernetes"

@@ -77,6 +77,7 @@ def assert_refused(run: Run, message: str) -> None:
     assert "shut it down" not in run.output
 
 
+@long
 def test_master_is_left_alone_and_comes_back_from_another_checkout(
     built: Cluster, without_m1: Cluster, tmp_path: Path
 ) -> None:

@@ -11,6 +11,8 @@ import pytest
 from tests import checkout
 from tests.bench.played.cluster import Cluster
 
+pytestmark = pytest.mark.long
+
 WORKERS = 10
 KUBELET = "/etc/kubernetes/kubelet/config.yaml"
 
@@ -30,11 +32,6 @@ def cluster(built):
     found = Cluster(shutil.copytree(copy, folder), masters=1)
     found.add_workers(WORKERS)
     return found
-
-
-def long(*values):
-    """A further case of a test. Each one costs a whole run."""
-    return pytest.param(*values, marks=pytest.mark.long)
 
 
 def tasks(run) -> dict[str, int]:
@@ -94,7 +91,6 @@ def find_unchanged(*arguments, **keywords):
 """
 
 
-@pytest.mark.long
 def test_alike_workers_agree_with_the_tasks_whatever_the_roles_read(cluster, tmp_path):
     """A role reads further keys, and nothing else is edited. The stand-in gives its verdict, and then the tasks compare all workers."""
     cluster.collection = checkout.copy(tmp_path / "checkout")
@@ -129,7 +125,6 @@ def test_alike_workers_agree_with_the_tasks_whatever_the_roles_read(cluster, tmp
     assert json.loads((tmp_path / "verdict").read_text()) == ["w0009", "w0010"]
 
 
-@pytest.mark.long
 def test_setting_of_another_role_reaches_the_workers(cluster):
     cluster.variables["node_metrics"] = True
     limit = "--limit=w0001,w0002"
@@ -138,7 +133,6 @@ def test_setting_of_another_role_reaches_the_workers(cluster):
     assert cluster.playbook("site", "--check", limit).ok().changed == ["w0001", "w0002"]
 
 
-@pytest.mark.long
 def test_template_of_the_user_is_rendered_for_each_worker(cluster, tmp_path, request):
     ours = (request.config.rootpath / "roles/node/templates/sysctl.conf.j2").read_text()
     (template := tmp_path / "mine.j2").write_text(
@@ -150,7 +144,7 @@ def test_template_of_the_user_is_rendered_for_each_worker(cluster, tmp_path, req
 
 @pytest.mark.parametrize(
     "broken",
-    [long({"fails": ["host_facts"]}), {"hangs": True}, long({"fails": ["certificates"]}), {"fails": ["components"]}],
+    [{"fails": ["host_facts"]}, {"hangs": True}, {"fails": ["certificates"]}, {"fails": ["components"]}],
     ids=str,
 )
 def test_one_broken_worker_of_eleven_does_not_stop_the_others(cluster, broken):
@@ -168,7 +162,7 @@ def test_one_broken_worker_of_eleven_does_not_stop_the_others(cluster, broken):
     assert "hangs" in broken or "No space left on device" in summary
 
 
-@pytest.mark.parametrize(("hosts", "code"), [(["w0002"], 4), (["w0002", "w0003"], 2), long(["m1"], 2)], ids=str)
+@pytest.mark.parametrize(("hosts", "code"), [(["w0002"], 4), (["w0002", "w0003"], 2), (["m1"], 2)], ids=str)
 def test_only_a_few_workers_that_are_not_ready_do_not_hold_up_the_add_ons(cluster, hosts, code):
     for name in hosts:
         edit(
@@ -185,7 +179,7 @@ def test_only_a_few_workers_that_are_not_ready_do_not_hold_up_the_add_ons(cluste
     assert re.search(rf"{hosts[0]}: .*PLEG is not healthy", run.output.partition("SUMMARY")[2])
 
 
-@pytest.mark.parametrize("hosts", [["m1"], long(["w0002", "w0003"])], ids=["a master", "too many workers"])
+@pytest.mark.parametrize("hosts", [["m1"], ["w0002", "w0003"]], ids=["a master", "too many workers"])
 def test_other_failures_stop_the_run_before_a_restart(cluster, hosts):
     for name in hosts:
         edit(
@@ -200,7 +194,6 @@ def test_other_failures_stop_the_run_before_a_restart(cluster, hosts):
     assert "components" not in {module for _name, module, _arguments in run.calls}
 
 
-@pytest.mark.long
 def test_settings_follow_the_size_and_stay(cluster):
     def units(run):
         return json.dumps([arguments for _name, module, arguments in run.calls if module == "components"])
@@ -225,7 +218,6 @@ def test_settings_follow_the_size_and_stay(cluster):
     assert cluster.playbook("site", "--limit=m1").ok().changed == []
 
 
-@pytest.mark.long
 def test_etcd_for_events_runs_whenever_an_api_server_needs_it(cluster):
     def changed(run):
         names = [

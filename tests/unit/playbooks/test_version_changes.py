@@ -12,6 +12,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model i
 from tests.bench.played import update
 from tests.bench.played.cluster import MINORS, Cluster
 
+pytestmark = pytest.mark.long
+
 OLD = _component_table.versions(MINORS[0])
 NEW = {package: update.raised(OLD[package]) for package in update.PACKAGES}
 WORKER = "w0001"
@@ -51,20 +53,17 @@ def test_site_refuses_a_new_runc_and_its_command_installs_it(cluster):
     assert read_runc(cluster, "m1", WORKER) == [NEW["runc"]] * 2
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("arguments", [("site", "--check"), ("rotate_keys",)], ids=" ".join)
 def test_previews_and_rotations_refuse_too(cluster, arguments):
     assert read_command(cluster.playbook(*arguments)) == ["upgrade", "-e", "upgrade_only=runc"]
 
 
-@pytest.mark.long
 def test_new_worker_joins_under_a_limit(cluster):
     [new] = cluster.add_workers(1)
     cluster.playbook("site", f"--limit={new}").ok()
     assert read_runc(cluster, WORKER, new) == [OLD["runc"], NEW["runc"]]
 
 
-@pytest.mark.long
 def test_host_comes_back_from_maintenance_with_its_runc(cluster):
     cluster.playbook("maintenance", f"--extra-vars=maintenance_take_out={WORKER}").ok()
     run = cluster.playbook("maintenance", f"--extra-vars=maintenance_bring_back={WORKER}").ok()
@@ -72,7 +71,6 @@ def test_host_comes_back_from_maintenance_with_its_runc(cluster):
     assert "run the playbook upgrade" in run.output
 
 
-@pytest.mark.long
 def test_pool_that_an_upgrade_has_not_reached_is_left_to_it(cluster):
     del cluster.variables["cluster_versions"]
     cluster.variables["cluster_pools"] = {"web": {"network": "10.0.1.0/24", "maximum": 5}}
@@ -86,7 +84,6 @@ def test_pool_that_an_upgrade_has_not_reached_is_left_to_it(cluster):
     assert [given["names"] for _host, module, given in run.calls if module == "pool_nodes"] == [["web-1"]]
 
 
-@pytest.mark.long
 def test_master_that_dies_during_a_patch_upgrade_is_removed_and_the_upgrade_goes_on(tmp_path):
     cluster = Cluster(tmp_path)
     cluster.add_workers(1)

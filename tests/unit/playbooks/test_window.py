@@ -15,6 +15,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model i
 from tests.bench.played.cluster import MINORS, Cluster
 from tests.cluster.window import FAR_AWAY, LONG_AGO, WINDOW_ENDED, write_window
 
+pytestmark = pytest.mark.long
+
 OLD, NEW = (_component_table.versions(minor)["kubernetes"] for minor in MINORS)
 W1, W2, W3 = WORKERS = ("w0001", "w0002", "w0003")
 
@@ -58,7 +60,6 @@ def remove_dead_worker(cluster, name):
     return run
 
 
-@pytest.mark.long
 def test_time_that_has_passed_refuses_a_run_but_not_a_preview(cluster):
     before = (cluster.inventory / "cluster_versions.txt").read_text()
     run = cluster.playbook("upgrade", f"--extra-vars=cluster_window_end={LONG_AGO}")
@@ -69,7 +70,6 @@ def test_time_that_has_passed_refuses_a_run_but_not_a_preview(cluster):
     assert set(preview.changed) >= {"m1", *WORKERS}
 
 
-@pytest.mark.long
 def test_worker_is_not_removed_with_a_version_that_no_upgrade_has_begun(cluster, tmp_path):
     cluster = cluster.copy(tmp_path / "copy")
     cluster.change(W3, dead=True)
@@ -78,7 +78,6 @@ def test_worker_is_not_removed_with_a_version_that_no_upgrade_has_begun(cluster,
     assert "Only the playbook upgrade changes the version" in run.output, run.output[-4000:]
 
 
-@pytest.mark.long
 def test_window_that_ends_before_the_control_plane_starts_nothing(cluster, tmp_path):
     cluster = cluster.copy(tmp_path / "copy")
     [new] = cluster.add_workers(1)
@@ -99,7 +98,6 @@ def test_master_is_finished_although_the_window_ends_with_its_etcd(cluster):
     assert "SUMMARY" not in run.output
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("fault", "variable", "code"),
     [
@@ -117,7 +115,6 @@ def test_file_is_missing_if_anything_else_went_wrong(cluster, tmp_path, fault, v
     assert not (cluster.folder / "window.json").exists()
 
 
-@pytest.mark.long
 def test_end_that_is_no_time_any_more_stops_the_run(cluster, tmp_path):
     cluster = cluster.copy(tmp_path / "copy")
 
@@ -130,7 +127,6 @@ def test_end_that_is_no_time_any_more_stops_the_run(cluster, tmp_path):
     assert (run.code, list_upgraded(cluster)) == (2, ["m1", W1]), run.output[-4000:]
 
 
-@pytest.mark.long
 def test_batch_is_finished_and_the_last_hook_knows_what_is_left(cluster, tmp_path):
     cluster = cluster.copy(tmp_path / "copy")
     [last] = cluster.add_workers(1)
@@ -155,7 +151,6 @@ def test_dead_worker_is_removed_and_no_other_host_changes(cluster):
     assert f"The upgrade of {W1}, {W3} is unfinished" in run.output
 
 
-@pytest.mark.long
 def test_history_tells_the_end_of_a_window(cluster):
     run = cluster.playbook("history").ok()
     assert (
@@ -163,7 +158,6 @@ def test_history_tells_the_end_of_a_window(cluster):
     )
 
 
-@pytest.mark.long
 def test_approved_plan_is_applied_as_far_as_the_window_allows(cluster, tmp_path):
     plan = tmp_path / "plan.json"
     run_in_window(cluster, "upgrade", "--check", f"--extra-vars=cluster_plan_json={plan}").ok()
@@ -172,7 +166,6 @@ def test_approved_plan_is_applied_as_far_as_the_window_allows(cluster, tmp_path)
     assert list_upgraded(cluster) == ["m1", W1]
 
 
-@pytest.mark.long
 def test_window_that_ends_during_the_last_host_lets_the_run_finish(cluster):
     run_in_window(cluster, "upgrade", ends_at=W3).ok()
     assert list_upgraded(cluster) == ["m1", W1, W3]
@@ -180,7 +173,6 @@ def test_window_that_ends_during_the_last_host_lets_the_run_finish(cluster):
     assert cluster.playbook("site", "--check").ok().changed == []
 
 
-@pytest.mark.long
 def test_window_ends_between_the_batches_of_a_pool(cluster, tmp_path):
     cluster = cluster.copy(tmp_path / "copy")
     cluster.variables["cluster_pools"] = {"web": {"network": "10.0.1.0/24", "maximum": 5}}
@@ -205,7 +197,6 @@ def test_window_ends_between_the_batches_of_a_pool(cluster, tmp_path):
     assert "Apply the add-ons" not in run.output
 
 
-@pytest.mark.long
 def test_reboot_takes_each_host_once_although_it_needs_another_reboot(cluster, tmp_path):
     cluster = cluster.copy(tmp_path / "copy")
     hosts = ["m1", *cluster.groups["workers"]]
