@@ -57,6 +57,7 @@ action_groups:
     - history_info
     - host_facts
     - host_reset
+    - images
     - kubeadm_files_info
     - kubeadm_info
     - kubeadm_keys
@@ -128,6 +129,7 @@ plugin_routing:
     flannel_network: {action_plugin: quorate.kubernetes.host_module}
     history_info: {action_plugin: quorate.kubernetes.host_module}
     host_reset: {action_plugin: quorate.kubernetes.host_module}
+    images: {action_plugin: quorate.kubernetes.host_module}
     kubeadm_files_info: {action_plugin: quorate.kubernetes.host_module}
     package_locks_info: {action_plugin: quorate.kubernetes.host_module}
     served_certificates: {action_plugin: quorate.kubernetes.host_module}

@@ -1,4 +1,6 @@
 ---
+minor_changes:
+  - workers - before the first drain, nodes pull the images of ``pause`` and CoreDNS that they lack.
 breaking_changes:
   - >-
     artifacts - hosts download the binaries from upstream or your mirror themselves, because ``artifacts_delivery`` is now ``pull`` by default.

@@ -164,6 +164,7 @@ start_nodes:
   - {name: Start the node, run: workers/start_or_leave_out, hosts: changes.start_nodes}
   # Before other nodes are drained, because the evicted pods need a node.
   - {name: Uncordon the node that an interrupted run left cordoned, run: workers/uncordon_or_record, hosts: changes.uncordon_nodes}
+  - {name: Pull images before the first drain, run: workers/pull_images, hosts: order.drain_nodes, unless: run.is_check}
 
 # Before the first drain. If only pools are drained, their update takes the first step.
 make_room:

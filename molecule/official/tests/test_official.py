@@ -252,5 +252,24 @@ def test_files_without_known_digests_are_verified_with_published_checksums(
 
 
 @pytest.mark.usefixtures("installed")
+def test_node_pulls_a_new_image_before_its_drain(site: Site, hosts: Mapping[str, Host]) -> None:
+    image = f"{registry.HOST}/{site.variables['addons_coredns_image'].partition('/')[2].partition('@')[0]}"
+    run = assert_ok(
+        site.run("--limit=w1", addons_coredns_image=image, workers_drain=True, workers_kubelet_flags={"v": 3})
+    )
+    assert "could not pull" not in run.flat_output
+    assert image in run_command(hosts["w1"], "ctr --namespace=k8s.io images list --quiet").split()
+
+
+@pytest.mark.usefixtures("installed")
+def test_image_that_the_registry_lacks_does_not_stop_the_drain(site: Site) -> None:
+    image = f"{registry.HOST}/absent:1"
+    run = assert_ok(
+        site.run("--limit=w1", addons_coredns_image=image, workers_drain=True, workers_kubelet_flags={"v": 2})
+    )
+    assert f"could not pull {image}" in run.flat_output
+
+
+@pytest.mark.usefixtures("installed")
 def test_no_other_server_was_asked(upstream: Upstream) -> None:
     assert upstream.refused == []

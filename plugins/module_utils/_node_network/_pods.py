@@ -7,12 +7,11 @@ from __future__ import annotations
 
 import errno
 import glob
-import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from .. import _protobuf
-from .._host import _files, _grpc, _host, _netlink, _network
+from .._host import _cri, _files, _host, _netlink, _network
 from . import _model
 
 NAMESPACE_PATTERNS = ("/run/netns/*", "/run/docker/netns/*")
@@ -21,7 +20,6 @@ NAMESPACE_PATTERNS = ("/run/netns/*", "/run/docker/netns/*")
 RESULT_DIRECTORIES = ("/var/lib/cni/results", "/var/lib/cni/cache/results")
 """Where they keep the input and the result of the plugins of each sandbox."""
 
-KUBELET_SETTINGS = "/etc/kubernetes/kubelet/config.yaml"
 # From api.proto of the Container Runtime Interface.
 _ITEMS_FIELD = 1
 _ID_FIELD = 1
@@ -65,13 +63,9 @@ def list_sandboxes() -> dict[str, bool] | None:
 
     A sandbox that is being created may be absent.
     """
-    kubelet_settings = _files.read_file(KUBELET_SETTINGS) or b""
-    endpoint = re.search(rb"(?m)^containerRuntimeEndpoint: (unix://\S+)$", kubelet_settings)
-    if not endpoint:
-        return None
     is_ready = {}
     try:
-        response = _grpc.call(endpoint[1].decode(), "runtime.v1.RuntimeService/ListPodSandbox")
+        response = _cri.call("RuntimeService/ListPodSandbox")
         for sandbox in _protobuf.read_repeated_field(response, _ITEMS_FIELD):
             sandbox_id = _protobuf.read_field(sandbox, _ID_FIELD).decode()
             is_ready[sandbox_id] = _protobuf.read_integer(sandbox, _STATE_FIELD) == _SANDBOX_READY

@@ -14,6 +14,7 @@
 #   Check the versions of the other API servers                  together    preflight.yml           api_servers_info
 #   Start the node                                               together    start_or_leave_out.yml  components
 #   Uncordon the node that an interrupted run left cordoned      together    uncordon_or_record.yml  node
+#   Pull images before the first drain                           together    pull_images.yml         images
 #   Drain the node                                               in batches  drain_node.yml          node
 #   Drain the node between its hooks                             in batches  drain.yml               node
 #   End the pods that need another container runtime or network  in batches  end_pods.yml            host_reset

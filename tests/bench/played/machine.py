@@ -182,6 +182,11 @@ class Machine:
             ]
         }
 
+    def images(self, given):
+        missing = [name for name in given["names"] if name not in self.state.get("images", [])]
+        self.state["images"] = given["names"]
+        return {"changed": bool(missing), "plan": [f"+ {name}" for name in missing]}
+
     def package_locks_info(self, _given):
         return {"holders": []}
 

@@ -12,6 +12,8 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes._no
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
 from tests.bench.played.cluster import Cluster
 
+pytestmark = pytest.mark.long
+
 W1, W2 = "w0001", "w0002"
 CONTROL_PLANE = "node-role.kubernetes.io/control-plane"
 OPENED = {"node_labels": {"coming": "yes"}, "node_taints": ["coming:NoSchedule"]}
@@ -86,7 +88,22 @@ def test_site_gives_before_its_drain_as_the_approved_preview_says(cluster, tmp_p
     assert steps.index("network") < steps.index("drained")
 
 
-@pytest.mark.long
+def test_nodes_pull_their_images_before_the_first_drain(cluster):
+    pause = {"plugins": {"io.containerd.cri.v1.images": {"pinned_images": {"sandbox": "example.com/pause:3"}}}}
+    cluster.variables["artifacts_images"] = "registry"
+    cluster.groups["workers"][W2]["container_runtime_config"] = pause
+    restart_with_drain(cluster, W1, W2)
+    run = cluster.playbook("site", "--limit=workers").ok()
+    steps = [given.get("state") or module for _host, module, given in run.calls]
+    assert steps[: steps.index("drained")].count("images") == 2
+    pulled = {host: given["names"] for host, module, given in run.calls if module == "images"}
+    assert [name.partition(":")[0] for name in pulled[W1]] == [
+        "registry.k8s.io/pause",
+        "registry.k8s.io/coredns/coredns",
+    ]
+    assert pulled[W2][0] == "example.com/pause:3"
+
+
 def test_new_worker_that_fails_stops_the_drains(cluster):
     [new] = cluster.add_workers(1)
     cluster.change(new, fails=["components"])
@@ -95,7 +112,6 @@ def test_new_worker_that_fails_stops_the_drains(cluster):
     assert (run.code, list_drains(run)) == (2, []), run.output[-3000:]
 
 
-@pytest.mark.long
 def test_remove_starts_the_replacement_before_the_drain(cluster):
     [new] = cluster.add_workers(1)
     cluster.groups["workers"][W2] |= OPENED
@@ -103,7 +119,6 @@ def test_remove_starts_the_replacement_before_the_drain(cluster):
     assert (new in nodes, read_keys(nodes[W2])) == (True, (["coming", "going"], []))
 
 
-@pytest.mark.long
 def test_master_takes_the_pods_of_the_last_workers(cluster):
     assert read_keys(cluster.host("m1").state["node"]) == ([], [CONTROL_PLANE])
     cluster.groups["workers"]["m1"] = {}
@@ -111,7 +126,6 @@ def test_master_takes_the_pods_of_the_last_workers(cluster):
     assert read_keys(nodes["m1"]) == ([], [])
 
 
-@pytest.mark.long
 def test_reboot_finishes_the_node_that_a_run_has_left_cordoned_first(cluster):
     node = cluster.host(W2).state["node"]
     node["spec"]["unschedulable"] = True
@@ -120,7 +134,6 @@ def test_reboot_finishes_the_node_that_a_run_has_left_cordoned_first(cluster):
     assert list_drains(cluster.playbook("reboot", "--extra-vars=reboot_all=true").ok()) == [W2, "m1", W1]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("restarted", [[W1], []], ids=["host is drained first", "only the pool is drained"])
 def test_pools_and_hosts_make_room_for_each_other(cluster, restarted):
     cluster.variables["cluster_pools"] = {"web": {"network": "10.0.1.0/24", "maximum": 5}}
