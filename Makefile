@@ -28,11 +28,9 @@ SEED ?=
 INSTALL ?= package
 # The versions of ansible-core for the target playbook-tests: oldest, all, or a list such as "2.19 2.20".
 ANSIBLE ?= $(if $(QUORATE_TEST_SHORT),oldest,all)
-# The tests of that target. `make test-lab` takes only those that run the plays of site, heal and status from end to end,
-# and the one that compares expressions with those of Ansible.
+# The tests of that target. `make test-lab` takes only those that run the plays of site, heal and status from end to end.
 SHORT_PLAYBOOK_TESTS := test_lock.py::test_runs_on_different_workers_go_side_by_side test_status.py::test_healthy_cluster \
-    test_status.py::test_unreachable_hosts_are_findings test_heal.py::test_recovered_member_is_removed_from_the_record \
-    test_expressions.py::test_hosts_get_what_an_ordinary_task_gives[1]
+    test_status.py::test_unreachable_hosts_are_findings test_heal.py::test_recovered_member_is_removed_from_the_record
 PLAYBOOK_TESTS := $(if $(QUORATE_TEST_SHORT),$(addprefix tests/unit/playbooks/,$(SHORT_PLAYBOOK_TESTS)),tests/unit/playbooks)
 # One worker runs all tests of a file, so that it builds their shared cluster once. In the order of the files, the slow ones are not last.
 BY_FILE := --numprocesses auto --maxprocesses 8 --dist loadfile --no-loadscope-reorder

@@ -48,6 +48,7 @@ def compute_revisions(root):
     return {name: _pool_revision.compute(definition) for name, definition in pools.items()}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("paths", "command", "updated"),
     [

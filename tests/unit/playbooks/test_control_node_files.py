@@ -105,6 +105,7 @@ def test_expelled_host_in_an_inventory_without_the_record_is_refused(folder: Pat
     assert not (folder / "expelled_hosts.txt").exists()
 
 
+@pytest.mark.long
 def test_kubeconfig_follows_a_virtual_address_that_is_added_and_removed(folder: Path) -> None:
     (folder / "masters.ini").write_text(
         "[masters]\nm2 ansible_host=192.0.2.12\nm3 ansible_host=192.0.2.13\n", encoding="utf-8"

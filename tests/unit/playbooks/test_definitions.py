@@ -79,6 +79,7 @@ def test_one_rendering_serves_to_compare_plan_apply_and_verify_and_is_not_readab
         assert "PRIVATE KEY" not in text
 
 
+@pytest.mark.long
 def test_hooks_set_variables_for_the_restart_and_read_the_defaults_of_roles(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     hook = tmp_path / "hook.yml"
@@ -121,6 +122,7 @@ def test_huge_template_is_refused_unread(built, tmp_path):
     assert list_sent_units(run, "kubelet") == []
 
 
+@pytest.mark.long
 def test_restart_of_a_node_has_no_task_for_hooks_drains_and_canaries_that_it_lacks(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     cluster.groups["workers"]["w0001"]["workers_kubelet_flags"] = {"v": 3}
@@ -148,6 +150,7 @@ def test_master_is_left_alone_only_if_the_preview_has_nothing_for_it(built, tmp_
     assert (bool(found["m1"]), "m1" in previewed) == (differs, differs), found
 
 
+@pytest.mark.long
 def test_tokens_of_issuers_that_an_earlier_version_has_joined_stay_valid(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     for issuers in ("https://a,https://b", ["https://a", "https://b"]):

@@ -173,6 +173,7 @@ def built(tmp_path_factory):
     return cluster
 
 
+@pytest.mark.long
 def test_template_may_name_the_variable_of_another_role_and_default_keeps_its_meaning(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     template = tmp_path / "scheduler.service.j2"
@@ -191,6 +192,7 @@ def test_template_may_name_the_variable_of_another_role_and_default_keeps_its_me
     assert read_value(files, "masters_controller_manager_flags") == {"drawn-1": "kubernetes-7"}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("is_extra", [False, True], ids=["inventory", "extra variable"])
 def test_directory_that_came_from_the_default_of_another_role_meets_its_guard(built, tmp_path, is_extra):
     cluster = built.copy(tmp_path / "cluster")

@@ -300,6 +300,7 @@ def test_hosts_reboot_one_after_the_other_behind_checks(reboot: Callable[..., Ru
     assert re.findall(r"TASK \[[^]]*Run the hook", run.output) == []
 
 
+@pytest.mark.long
 def test_other_api_servers_are_checked_even_if_this_one_was_down(reboot: Callable[..., Run]) -> None:
     down = {"kube-apiserver": {**COMPONENT, "unit": {**ACTIVE, "active": "activating"}}}
     run = reboot("--limit", "m2", observed={"m2": {"components": down}})
@@ -307,6 +308,7 @@ def test_other_api_servers_are_checked_even_if_this_one_was_down(reboot: Callabl
     assert run.log.index("m2: api_servers_info") < run.log.index("m2: reboot")
 
 
+@pytest.mark.long
 def test_preview_counts_the_earlier_members_as_healthy(reboot: Callable[..., Run]) -> None:
     """A member that is down now will have rebooted by then, so it must not make the preview refuse the next one."""
     run = reboot("--check", "--limit", "masters")
@@ -327,6 +329,7 @@ def test_run_stops_at_a_host_that_does_not_come_back(reboot: Callable[..., Run])
     assert run.log[-1] == "m3: reboot"
 
 
+@pytest.mark.long
 def test_run_fails_if_a_host_does_not_show_its_steps(reboot: Callable[..., Run], tmp_path: Path) -> None:
     run = reboot(
         "--limit", "m1,w1,w2", write_hooks(tmp_path), observed={"m1": {"reboot": NO_REASON}}, unchanged=("w2",)

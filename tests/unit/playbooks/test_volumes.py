@@ -42,7 +42,7 @@ def refusal(cluster, *command):
 @pytest.mark.parametrize(
     "command",
     [
-        pytest.param(REMOVE, id="remove"),
+        pytest.param(REMOVE, id="remove", marks=LONG),
         pytest.param(RESET, id="reset"),
         pytest.param((*RESET, f"--limit={WORKER}"), id="limit", marks=LONG),
     ],
