@@ -198,8 +198,17 @@ class ReplicaGuard:
         if last.workload["spec"]["replicas"] == 1:
             return self._start_replacement(last)
         if last.budgets:
-            return EvictionDecision(downtime=BY_BUDGET)
+            return self._judge_by_budgets(last)
         return self._await_replacement(last)
+
+    def _judge_by_budgets(self, last: _LastReplica) -> EvictionDecision:
+        """The API judges by the status of a budget, which may be older or newer than the pods that were read."""
+        wants_ready_pods = any((budget.get("status") or {}).get("desiredHealthy") for budget in last.budgets)
+        if wants_ready_pods and not self._is_time_over():
+            return EvictionDecision(
+                hold=f"it is the last ready replica of {last.name}, which has a PodDisruptionBudget"
+            )
+        return EvictionDecision(downtime=BY_BUDGET)
 
     def _await_availability(self, last: _LastReplica) -> EvictionDecision:
         """Another pod is ready, but not yet for C(minReadySeconds). So the eviction is no downtime in any case."""

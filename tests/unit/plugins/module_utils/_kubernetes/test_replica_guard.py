@@ -141,6 +141,17 @@ def test_last_replica_goes_only_if_its_replacement_cannot_start(
     assert judge_at(api, [0, 200], monkeypatch, **options) == outcomes
 
 
+@pytest.mark.parametrize(("desired", "outcomes"), [(1, ["stays", "goes"]), (0, ["goes", "goes"])])
+def test_last_replica_stays_while_the_status_of_its_budget_counts_another(
+    desired: int, outcomes: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    status = {"currentHealthy": 2, "desiredHealthy": desired, "disruptionsAllowed": 2 - desired}
+    budget = {"metadata": {"namespace": "shop"}, "spec": {"selector": {}}, "status": status}
+    api = PendingApi({"spec": {}}, has_autoscaler=False)
+    monkeypatch.setattr(api, "list_objects", lambda _path: [budget])
+    assert judge_at(api, [0, 200], monkeypatch) == outcomes
+
+
 class RemovedNodeApi(PendingApi):
     """The second pod still counts as ready, although its Node is gone."""
 
