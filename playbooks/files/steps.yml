@@ -253,6 +253,7 @@ bring_back:
   - {name: Wait for the components, run: reboot/resume, hosts: maintenance.bring_back, unless: run.is_check}
   - {name: Wait until etcd has its member back, run: reboot/confirm, hosts: maintenance.bring_back}
   - {name: Label the node, run: addons/nodes, once: survey.nodes, needs: maintenance.applies_inventory}
+  - {name: Read which applications wait for the node, run: workers/read_waiting, hosts: maintenance.uncordon, unless: run.is_check}
   - {name: Uncordon the node, run: workers/uncordon, hosts: maintenance.uncordon}
   - name: Run the hook after_host
     run: cluster/host_hook

@@ -86,12 +86,21 @@ class ActionModule(_api.ApiAction):
             result = self._run(task_vars, timeout=0, batches=self._list_batches(task_vars), accept_downtime=accepted)
             _applications.note_downtime(result.get("downtime") or {})
             return result
+        if self._task.args.get("returning_node"):
+            return self._expect_waiting(task_vars)
         if _applications.has_ready() and not self._task.args.get("abandoned_nodes"):
             return {"changed": False, "executions": 0}
         result = self._run(task_vars, timeout=0)
         _applications.note_abandoned(result.get("abandoned") or ())
         if result.get("ready") and not _applications.has_ready():
             _run_folder.write(_applications.READY, result["ready"])
+        return result
+
+    def _expect_waiting(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Let the end of the run wait for the pods that the maintenance has stopped."""
+        result = self._run(task_vars, timeout=0)
+        if result.get("ready"):
+            _run_folder.write(_applications.READY, {**_run_folder.read(_applications.READY, {}), **result["ready"]})
         return result
 
     def _await_moved(self, task_vars: dict[str, Any]) -> dict[str, Any]:

@@ -73,6 +73,11 @@ options:
     type: list
     elements: str
     default: []
+  returning_node:
+    description:
+      - A node whose maintenance ends. C(ready) then has only the applications that wait for it, with the pods that it takes.
+    type: str
+    default: ""
   wait_timeout:
     description:
       - Seconds to wait for them.
@@ -105,6 +110,7 @@ ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     "accept_downtime": {"type": "list", "elements": "str", "default": []},
     "abandoned_nodes": {"type": "list", "elements": "str", "default": []},
     "absent_nodes": {"type": "list", "elements": "str", "default": []},
+    "returning_node": {"type": "str", "default": ""},
     "wait_timeout": {"type": "int", "default": 300},
 }
 
@@ -176,6 +182,8 @@ def run(parameters: Mapping[str, Any]) -> dict[str, Any]:
     client = _client.build_module_client(parameters)
     if parameters["moment"] != "before":
         return await_ready(client, parameters)
+    if parameters["returning_node"]:
+        return {"ready": _applications.count_after_return(client, parameters["returning_node"])}
     workloads = _applications.read_workloads(client)
     abandoned = _applications.list_abandoned(client, parameters["abandoned_nodes"])
     accepted = {"accept_downtime": [*parameters["accept_downtime"], *abandoned]}

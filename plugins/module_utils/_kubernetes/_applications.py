@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import collections
 import dataclasses
 import time
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -98,6 +99,27 @@ def list_abandoned(client: _client.Client, leaving: Sequence[str]) -> list[str]:
             if name and any(claim["spec"].get("volumeName") in lost for claim in _surge.read_claims(client, pod)):
                 names.add(f"{name.namespace}/{name.name}")
     return sorted(names)
+
+
+def count_after_return(client: _client.Client, node_name: str) -> dict[str, Count]:
+    """Count the pods that applications have once a cordoned node is back, if some of them can run only there."""
+    nodes = list(list_objects(client, _client.NODES))
+    if not any(node["metadata"]["name"] == node_name and node["spec"].get("unschedulable") for node in nodes):
+        return {}
+    volumes = {volume["metadata"]["name"]: volume for volume in list_objects(client, _volumes.VOLUMES)}
+    waiting: collections.Counter[Workload] = collections.Counter()
+    for pod in list_unscheduled_pods(client):
+        needed = [volumes.get(claim["spec"].get("volumeName")) for claim in _surge.read_claims(client, pod)]
+        suitable = [
+            node["metadata"]["name"]
+            for node in nodes
+            if _placement.suits(node, pod) and all(_placement.has_volume(node, volume) for volume in needed)
+        ]
+        application = find_application(pod)
+        if application and suitable == [node_name]:
+            waiting[application] += 1
+    counts = _count(client, list(waiting))
+    return {str(name): (ready + waiting[name], wanted) for name, (ready, wanted) in counts.items()}
 
 
 def is_back(before: Count, now: Count) -> bool:

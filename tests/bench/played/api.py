@@ -373,6 +373,12 @@ class Server(Member):
             missing = {name: state for name, state in broken.items() if name not in accepted}
             waiting = [f"{name}: {state}" for name, state in missing.items()]
             return {"waiting": waiting, "missing": missing, "tolerated": accepted}
+        if given.get("returning_node"):
+            return {
+                "ready": {
+                    name: (1, 1) for name, one in applications.items() if one.get("node") == given["returning_node"]
+                }
+            }
         options = {node: entry for batch in given.get("batches", ()) for node, entry in batch.items()}
         nodes = {name: one["node"] for name, one in applications.items() if one.get("node") in options}
         down = [name for name, node in nodes.items() if not (options[node]["drained"] and options[node]["surge"])]

@@ -8,6 +8,8 @@ from typing import Any
 
 import pytest
 
+from tests.cluster.wait import wait_until
+
 from . import drain_cases, harness
 from .shop import Shop, is_cordoned, open_shop, start_cluster
 
@@ -131,6 +133,22 @@ def test_node_that_leaves_keeps_a_pod_that_no_other_node_takes(shop: Shop, kind:
     with shop.outages() as down:
         result = shop.cluster.run_module("node", nodes=[{"name": node, "leaving": True}], state="drained")
     assert (result["failed"], result["kept"], down) == (True, [f"{kind} {shop.name}/web"], set())
+
+
+def test_node_that_returns_has_to_run_the_pods_that_no_other_node_can(shop: Shop) -> None:
+    node = shop.add_node("a")
+    shop.deploy("database", 1, kind="StatefulSet", pod=shop.add_local_volume(node))
+    shop.deploy("pinned", 1, pod=drain_cases.pin(node))
+    shop.deploy("moved", 1)
+    shop.add_node("b")
+
+    def read_expected() -> dict[str, Any]:
+        return shop.cluster.run_module("applications_info", returning_node=node)["ready"]
+
+    assert read_expected() == {}
+    shop.drain(node)
+    expected = {f"StatefulSet {shop.name}/database": [1, 1], f"Deployment {shop.name}/pinned": [1, 1]}
+    wait_until("the pods that wait for the node", lambda: read_expected() == expected, within=60)
 
 
 def test_application_is_given_up_with_its_volume(shop: Shop) -> None:

@@ -63,3 +63,13 @@ def test_next_node_waits_for_the_applications_that_have_moved_until_their_downti
     again = cluster.playbook("reboot", *options).ok()
     assert "w0002" in list_drained(again)
     assert "and are not now:\n  Deployment shop/fragile" in again.output
+
+
+def test_end_of_a_maintenance_fails_if_an_application_does_not_return(cluster):
+    cluster.host("m1").path("/applications.json").write_text(
+        json.dumps({"Deployment shop/fragile": {"node": "w0001", "breaks": True}})
+    )
+    cluster.playbook("maintenance", "-e", "maintenance_take_out=w0001", "-e", "cluster_accept_downtime=*/*").ok()
+    run = cluster.playbook("maintenance", "-e", "maintenance_bring_back=w0001")
+    assert run.code == 2, run.output
+    assert "and are not now:\n  Deployment shop/fragile" in run.output
