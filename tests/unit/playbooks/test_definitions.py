@@ -10,6 +10,8 @@ import yaml
 
 from tests.bench.played.cluster import ROOT, Cluster
 
+pytestmark = pytest.mark.long
+
 
 @pytest.fixture(scope="module")
 def built(tmp_path_factory):
@@ -79,7 +81,6 @@ def test_one_rendering_serves_to_compare_plan_apply_and_verify_and_is_not_readab
         assert "PRIVATE KEY" not in text
 
 
-@pytest.mark.long
 def test_hooks_set_variables_for_the_restart_and_read_the_defaults_of_roles(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     hook = tmp_path / "hook.yml"
@@ -109,7 +110,6 @@ def test_last_check_repeats_only_the_part_that_still_differs_and_fails_for_it(bu
     assert re.findall(r"item=([^)]*), in check mode\)", run.output) == ["Compare the node"]
 
 
-@pytest.mark.long
 def test_huge_template_is_refused_unread(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     template = tmp_path / "kubelet.service.j2"
@@ -122,7 +122,6 @@ def test_huge_template_is_refused_unread(built, tmp_path):
     assert list_sent_units(run, "kubelet") == []
 
 
-@pytest.mark.long
 def test_restart_of_a_node_has_no_task_for_hooks_drains_and_canaries_that_it_lacks(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     cluster.groups["workers"]["w0001"]["workers_kubelet_flags"] = {"v": 3}
@@ -132,7 +131,6 @@ def test_restart_of_a_node_has_no_task_for_hooks_drains_and_canaries_that_it_lac
     assert [name for name in tasks if re.search("hook|Drain|canary|control plane|certificates of", name)] == []
 
 
-@pytest.mark.long
 @pytest.mark.parametrize(
     ("variables", "differs"),
     [
@@ -150,7 +148,6 @@ def test_master_is_left_alone_only_if_the_preview_has_nothing_for_it(built, tmp_
     assert (bool(found["m1"]), "m1" in previewed) == (differs, differs), found
 
 
-@pytest.mark.long
 def test_tokens_of_issuers_that_an_earlier_version_has_joined_stay_valid(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     for issuers in ("https://a,https://b", ["https://a", "https://b"]):

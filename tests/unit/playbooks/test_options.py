@@ -121,6 +121,7 @@ def test_limit_without_a_host_of_the_cluster_is_no_success(run):
     assert "--limit has no host of the cluster" in output
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("playbook", "limit", "needed"),
     [

@@ -347,6 +347,7 @@ def test_expressions_are_evaluated_before_the_check(playbook: Playbook, tmp_path
     assert run.code == 0, run.output
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("name", "refused"), [("site", True), ("upgrade", True), ("backup", False)])
 def test_artifacts_directory_is_needed_only_by_playbooks_that_install(
     playbook: Playbook, name: str, refused: bool
@@ -360,6 +361,7 @@ def test_artifacts_directory_is_needed_only_by_playbooks_that_install(
         assert run.connected, run.output
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "refused"), [("site", True), ("upgrade", True), ("backup", False), ("status", False), ("diagnose", False)]
 )
@@ -373,6 +375,7 @@ def test_even_number_of_members_stops_only_playbooks_that_add_hosts(playbook, na
         assert run.connected, run.output
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "refused"),
     [
