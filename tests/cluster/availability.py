@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 from collections.abc import Callable, Iterator, Mapping
 from types import MappingProxyType
 
@@ -16,7 +17,8 @@ from .ssh import forward_port
 from .wait import wait_until
 
 # The load from each node. With a TLS handshake for each read, five probes would take more than one core, and delay the writes that they measure.
-UPGRADE_LOAD = {"timeout": 10, "reads": 10, "keep_seconds": 0.5}
+# On a slow machine the load leaves the playbook less than one core, so `make test-lab` reads half as often.
+UPGRADE_LOAD = {"timeout": 10, "reads": 5 if os.environ.get("QUORATE_TEST_SHORT") else 10, "keep_seconds": 0.5}
 
 
 def readiness_checks(api: Api, addresses: Mapping[str, str], servers: list[str]) -> dict[str, HealthCheck]:
