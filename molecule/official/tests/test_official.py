@@ -5,6 +5,8 @@ The lab's builds do not have the official digests. So the tests replace these di
 
 from __future__ import annotations
 
+import contextlib
+import http.client
 import json
 import posixpath
 from collections import Counter
@@ -19,12 +21,12 @@ from testinfra.host import Host
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from lab import platform
 from tests import web_server
-from tests.cluster import registry
+from tests.cluster import registry, tls
 from tests.cluster.hosts import run_command
 from tests.cluster.lab_command import ROOT
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook
 from tests.cluster.ssh import pipe_file
-from tests.cluster.upstream import IMAGES, Upstream, sha256
+from tests.cluster.upstream import IMAGES, Tunnel, Upstream, sha256
 from tests.cluster.wait import wait_until_empty
 from tests.cluster.workload import Workload, image_name
 from tests.manual.reader import Reader
@@ -55,6 +57,24 @@ class Site:
             return run_playbook("site", f"--extra-vars=@{file}", *arguments, inventory=self.inventory)
 
 
+class ImageTunnel(Tunnel):
+    """Serves the images of the lab's registry itself. containerd follows no redirect from a proxy to a private address."""
+
+    def do_GET(self) -> None:  # noqa: N802 - the name that http.server looks for
+        if self.headers["Host"] != IMAGES:
+            super().do_GET()
+            return
+        self.server.requests.append(f"{self.command} {self.key}")
+        connection = http.client.HTTPSConnection(registry.HOST, context=tls.anonymous_context(), timeout=60)
+        with contextlib.closing(connection):
+            connection.request(self.command, self.path, headers={"Accept": self.headers.get("Accept", "*/*")})
+            response = connection.getresponse()
+            names = ("Content-Length", "Content-Type", "Docker-Content-Digest")
+            self.answer(response.status, {name: response.getheader(name) for name in names}, response.read())
+
+    do_HEAD = do_GET  # noqa: N815 - the name that http.server looks for
+
+
 def read_program(find_program: Callable[..., Path], package: str, name: str) -> bytes:
     """The lab does not build crictl, and no component runs it."""
     return b"crictl" if package == "cri_tools" else find_program(package, name).read_bytes()
@@ -75,7 +95,7 @@ def on_download(fault: web_server.Fault) -> web_server.Fault:
 
 @pytest.fixture(scope="module")
 def upstream(tmp_path_factory: pytest.TempPathFactory, find_program: Callable[..., Path]) -> Iterator[Upstream]:
-    server = Upstream(tmp_path_factory.mktemp("upstream"))
+    server = Upstream(tmp_path_factory.mktemp("upstream"), handler=ImageTunnel)
     server.publish(
         lambda package, name: read_program(find_program, package, name), versions=DEFAULTS, architecture=ARCHITECTURE
     )
