@@ -97,7 +97,7 @@ def test_nodes_pull_their_images_before_the_first_drain(cluster):
     steps = [given.get("state") or module for _host, module, given in run.calls]
     assert steps[: steps.index("drained")].count("images") == 2
     pulled = {host: given["names"] for host, module, given in run.calls if module == "images"}
-    assert [name.partition(":")[0] for name in pulled[W1]] == [
+    assert [re.split("[@:]", name)[0] for name in pulled[W1]] == [
         "registry.k8s.io/pause",
         "registry.k8s.io/coredns/coredns",
     ]
