@@ -38,6 +38,8 @@ class ActionModule(_host_action.HostAction):
         module, arguments = self.notes.task.module, self._task.args
         if module in ("etcd_member", "etcd_quorum", "etcd_version"):
             return [(host, kind, name) for kind in ("member", "component") for name in ("etcd", "etcd-events")]
+        if module == "images":
+            return [(host, *_journal.PODS)]
         if module == "timer":
             units = [f"/etc/systemd/system/{arguments.get('name')}.{suffix}" for suffix in ("service", "timer")]
             return [(host, "file", str(path)) for path in (*units, *(arguments.get("files") or ()))]

@@ -88,12 +88,14 @@ def test_site_gives_before_its_drain_as_the_approved_preview_says(cluster, tmp_p
     assert steps.index("network") < steps.index("drained")
 
 
-def test_nodes_pull_their_images_before_the_first_drain(cluster):
+def test_nodes_pull_their_images_before_the_first_drain(cluster, tmp_path):
     pause = {"plugins": {"io.containerd.cri.v1.images": {"pinned_images": {"sandbox": "example.com/pause:3"}}}}
     cluster.variables["artifacts_images"] = "registry"
     cluster.groups["workers"][W2]["container_runtime_config"] = pause
     restart_with_drain(cluster, W1, W2)
-    run = cluster.playbook("site", "--limit=workers").ok()
+    plan = tmp_path / "plan.json"
+    cluster.playbook("site", "--limit=workers", "--check", f"--extra-vars=cluster_plan_json={plan}").ok()
+    run = cluster.playbook("site", "--limit=workers", f"--extra-vars=cluster_plan_approved={plan}").ok()
     steps = [given.get("state") or module for _host, module, given in run.calls]
     assert steps[: steps.index("drained")].count("images") == 2
     pulled = {host: given["names"] for host, module, given in run.calls if module == "images"}
@@ -102,6 +104,18 @@ def test_nodes_pull_their_images_before_the_first_drain(cluster):
         "registry.k8s.io/coredns/coredns",
     ]
     assert pulled[W2][0] == "example.com/pause:3"
+
+
+@pytest.mark.parametrize("runtime", ["crio", "docker"])
+def test_other_runtimes_pull_pause_too(cluster, runtime):
+    cluster.variables["artifacts_images"] = "registry"
+    [new] = cluster.add_workers(1)
+    cluster.groups["workers"][new]["container_runtime_name"] = runtime
+    cluster.playbook("site", f"--limit={new}").ok()
+    restart_with_drain(cluster, new)
+    run = cluster.playbook("site", f"--limit={new}").ok()
+    [names] = [given["names"] for _host, module, given in run.calls if module == "images"]
+    assert names[0].startswith("registry.k8s.io/pause")
 
 
 def test_new_worker_that_fails_stops_the_drains(cluster):

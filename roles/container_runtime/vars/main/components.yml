@@ -33,9 +33,11 @@ __container_runtime_image_source: >-
   | default('archives' if artifacts_bundle | default('') or artifacts_source | default('official') == 'directory' else 'registry') }}
 
 __container_runtime_pause_image: >-
-  {{ (__container_runtime_crio_settings.crio.image.pause_image if container_runtime_name == 'crio'
-  else __container_runtime_containerd_settings.plugins['io.containerd.cri.v1.images'].pinned_images.sandbox if container_runtime_name == 'containerd')
-  | default(cluster_topology.images.pause[__container_runtime_image_source]) }}
+  {{ (__container_runtime_crio_pause if container_runtime_name == 'crio' else __container_runtime_containerd_pause if container_runtime_name == 'containerd'
+  else '') | default(cluster_topology.images.pause[__container_runtime_image_source], true) }}
+__container_runtime_crio_pause: "{{ __container_runtime_crio_settings.crio.image.pause_image | default('') }}"
+__container_runtime_containerd_pause: >-
+  {{ __container_runtime_containerd_settings.plugins['io.containerd.cri.v1.images'].pinned_images.sandbox | default('') }}
 
 __container_runtime_archives: >-
   {{ cluster_topology | quorate.kubernetes.image_archives(host=inventory_hostname, further=artifacts_bundle | default('') != '')
