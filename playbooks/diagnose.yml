@@ -113,7 +113,8 @@
             tasks_from: leave_out
 
     - name: Decide what happens to each host
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: preview_changes
       # One plan for all hosts.
       run_once: true

@@ -77,7 +77,8 @@
         tasks_from: observe
 
     - name: Plan the run from the state of the hosts
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: survey
       # One plan for all hosts.
       run_once: true
@@ -161,7 +162,8 @@
         tasks_from: record
 
     - name: Store the records in the cluster
-      quorate.kubernetes.cluster_records:
+      quorate.kubernetes.step:
+        run: _state/_records/_cluster_records_step.py
       # They belong to the cluster.
       run_once: true
 

@@ -52,7 +52,9 @@
       when: heal_run.rc != 0
 
     - name: Check that no tag leaves out the run
-      quorate.kubernetes.run_check:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_check_step.py
         state: begun
+      run_once: true
       when: heal_run is undefined
       tags: [always]

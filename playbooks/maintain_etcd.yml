@@ -15,7 +15,8 @@
   any_errors_fatal: true
   tasks:
     - name: Decide from the state of the members
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: rejoin
         members: "{{ etcd_corrupt_member }}"
       # One plan for all hosts.

@@ -35,7 +35,8 @@
   any_errors_fatal: true
   tasks:
     - name: Decide which steps the host takes
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: maintenance
       # One plan for all hosts.
       run_once: true

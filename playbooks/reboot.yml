@@ -29,9 +29,10 @@
         tasks_from: plan
 
     - name: Decide which hosts each play changes
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: changes
-        compared: [reboot]
+        reboots: true
       # One plan for all hosts.
       run_once: true
 

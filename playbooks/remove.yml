@@ -53,7 +53,8 @@
       run_once: true
 
     - name: Decide which of the leaving hosts are reset
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: removal
       # One plan for all hosts.
       run_once: true
@@ -98,7 +99,8 @@
       run_once: true
 
     - name: Leave the other hosts as they are, if an upgrade is unfinished
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: postponed
       # One plan for all hosts.
       run_once: true

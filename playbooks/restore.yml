@@ -65,7 +65,8 @@
   any_errors_fatal: true
   tasks:
     - name: Plan only for the masters and etcd nodes
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: api_hosts
       # One plan for all hosts.
       run_once: true
@@ -95,7 +96,8 @@
   any_errors_fatal: true
   tasks:
     - name: Check that this run still holds the run lock
-      quorate.kubernetes.cluster_lock:
+      quorate.kubernetes.step:
+        run: _state/_lock/_cluster_lock_step.py
         state: held
         majority: "{{ cluster_lock_majority | default(true) }}"
       # One lock for all hosts.

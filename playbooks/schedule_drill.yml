@@ -21,4 +21,6 @@
         tasks_from: timer
 
     - name: Summarize the run
-      quorate.kubernetes.summary:
+      quorate.kubernetes.step:
+        run: _report/_summary_step.py
+      run_once: true

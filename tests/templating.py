@@ -12,15 +12,15 @@ from ansible_collections.quorate.kubernetes.plugins.filter import (
     as_declared,
     as_list,
     as_mapping,
+    call,
     merge_settings,
-    standalone_certificates,
 )
 
 
 def templar_with(variables: Mapping[str, Any]) -> Templar:
     """A templar with the filters that read variables. Ansible finds those of a collection only if it has imported the collection itself."""
     templar = Templar(loader=DataLoader(), variables=dict(variables))
-    for module in (as_declared, as_list, as_mapping, merge_settings, standalone_certificates):
+    for module in (as_declared, as_list, as_mapping, merge_settings, call):
         for name, function in module.FilterModule().filters().items():
             templar.environment.filters[f"quorate.kubernetes.{name}"] = function
     return templar

@@ -13,7 +13,7 @@
 # has_hooks  the tasks run the hooks before_host and after_host themselves, because all of them belong to the turn of one host
 # preview    the tasks in place of run, in check mode, unless the step has hooks to run. Nothing is interrupted, so all hosts take them together
 # compares   the step finds out itself what differs. So the stages preview and verify run it too, in check mode, or the tasks that this names
-# part       the part of the definition that it compares. A host takes the step only if the module compare_host finds that this part differs
+# part       the part of the definition that it compares. A host takes the step only if the step compare_host finds that this part differs
 # checks     the step also checks what the definition does not show. So the stage verify runs it, even if its part does not differ
 # registers  the variable with its result, from which the plan of each host is made
 # plans      the fields of that plan which come from it

@@ -90,7 +90,8 @@
       register: __backup_volumes
 
     - name: Record the backup for status and the alerts
-      quorate.kubernetes.cluster_records:
+      quorate.kubernetes.step:
+        run: _state/_records/_cluster_records_step.py
         backup: "{{ __pki_backup.backup }}"
         volume_probe: "{{ __backup_volumes.symptoms.volume_backups | default({}) if __backup_has_volumes | bool else {'symptoms': []} }}"
 

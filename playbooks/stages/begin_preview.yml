@@ -24,7 +24,8 @@
       run_once: true
 
     - name: Compare workers with the same settings
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: preview_survey
       # One plan for all hosts.
       run_once: true

@@ -17,7 +17,8 @@
             tasks_from: leave_out
 
     - name: Plan the run from the state of the hosts
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: survey
         identify: true
       # One plan for all hosts.
@@ -39,7 +40,8 @@
         __cluster_run: "{{ cluster_topology.run }}"
 
     - name: Plan the run again with these addresses
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: survey
       # One plan for all hosts.
       run_once: true

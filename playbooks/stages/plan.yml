@@ -10,7 +10,8 @@
       vars: {__cluster_stages: [compare], __cluster_mode: own}
 
     - name: Decide which hosts each step changes
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: changes
       # One plan for all hosts.
       run_once: true

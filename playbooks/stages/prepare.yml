@@ -11,7 +11,8 @@
         tasks_from: authorities
 
     - name: Compare workers with the same settings
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: unchanged
       # One plan for all hosts.
       run_once: true
@@ -36,11 +37,13 @@
   any_errors_fatal: true
   tasks:
     - name: Compare binaries, certificates and components
-      quorate.kubernetes.compare_host:
+      quorate.kubernetes.step:
+        run: _define/_compare_host_step.py
       register: __cluster_comparison
 
     - name: Skip the hosts without changes
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: differing
       # One plan for all hosts.
       run_once: true
@@ -57,14 +60,16 @@
       vars: {__cluster_stages: [fetch], __cluster_mode: own}
 
     - name: Decide which hosts get binaries
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: programs
       # One plan for all hosts.
       run_once: true
 
     # The digests that were just pinned, and the stage of a rotation. Also the versions, so that no run takes back what an interrupted one began.
     - name: Store the records in the cluster
-      quorate.kubernetes.cluster_records:
+      quorate.kubernetes.step:
+        run: _state/_records/_cluster_records_step.py
       # They belong to the cluster.
       run_once: true
 

@@ -16,7 +16,8 @@
       vars: {__cluster_stages: [preview_hosts], __cluster_mode: own}
 
     - name: Decide what happens to each host
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: preview_changes
       # One plan for all hosts.
       run_once: true

@@ -6,7 +6,8 @@
   gather_facts: false
   tasks:
     - name: Add the master to the plan
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: survey
       # One plan for all hosts.
       run_once: true

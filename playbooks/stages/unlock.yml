@@ -26,13 +26,15 @@
     __unlock_next: []
   tasks:
     - name: Record that the run has finished, and release the run lock
-      quorate.kubernetes.cluster_lock:
+      quorate.kubernetes.step:
+        run: _state/_lock/_cluster_lock_step.py
         state: released
       # One lock for all hosts.
       run_once: true
 
     - name: Summarize the run
-      quorate.kubernetes.summary:
+      quorate.kubernetes.step:
+        run: _report/_summary_step.py
         done: "{{ [] if ansible_check_mode else __unlock_done }}"
         next: "{{ __unlock_next }}"
       when: __unlock_summarizes

@@ -21,7 +21,8 @@
       vars: {__cluster_stages: [verify_steps], __cluster_mode: own}
 
     - name: Check that the hosts have completed each planned step
-      quorate.kubernetes.run_check:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_check_step.py
         required: "{{ __verify_needs_plan }}"
       # One report for all hosts.
       run_once: true

@@ -1,46 +1,13 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module etcd_data. It keeps the result and the snapshot on the control node."""
+"""Action plugin of the module etcd_data."""
 
 from __future__ import annotations
 
-from typing import Any
-
-from ansible.errors import AnsibleError
-
 from ..plugin_utils._action import _host_action
-from ..plugin_utils._common import _local
-from ..plugin_utils._operations._backup import _snapshot_files, _survivors
+from ..plugin_utils._operations._backup import _etcd_data_action
 
 
 class ActionModule(_host_action.HostAction):
-    """Run the module, and fetch its snapshot."""
-
-    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        host = str(task_vars["inventory_hostname"])
-        arguments = dict(self._task.args)
-        target = _survivors.get_snapshot_path(host)
-        if arguments.get("snapshot"):
-            arguments["path"] = self.remote_path("snapshot.db")
-            target.unlink(missing_ok=True)
-        result = self._execute_module("quorate.kubernetes.etcd_data", module_args=arguments, task_vars=task_vars)
-        if result.get("failed"):
-            return result
-
-        facts = dict(result["member"])
-        if arguments.get("snapshot") and facts.get("sha256"):
-            try:
-                _snapshot_files.receive(
-                    str(target.parent),
-                    target.name,
-                    fetch=lambda path: self._connection.fetch_file(arguments["path"], path),
-                    sha256=str(facts["sha256"]),
-                    keep=0,
-                )
-            except (_snapshot_files.SnapshotError, _local.LocalError, AnsibleError, OSError) as error:
-                facts["problem"] = f"Copying it to {target.parent} on the control node failed: {error}"
-        before = _survivors.load(host)
-        _survivors.store(host, facts)
-        after = _survivors.load(host)
-        return {**result, "has_new_entries": bool(before and after and before.position != after.position)}
+    perform = _etcd_data_action.run

@@ -1,94 +1,15 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module package_repository.
-
-It says what a connected machine downloads, and fetches the result.
-"""
+"""Action plugin of the module package_repository."""
 
 from __future__ import annotations
 
-import tarfile
-import tempfile
-from collections.abc import Mapping, Sequence
-from pathlib import Path
-from typing import Any
-
-from ansible.errors import AnsibleError
-
-from ..module_utils import _diff
-from ..module_utils._artifacts._plan import ArtifactError
-from ..module_utils._problem import strip_unprintable
-from ..modules.package_repository import ARGUMENT_SPEC
-from ..plugin_utils._action import _arguments, _base, _host_action
+from ..plugin_utils._action import _host_action
 from ..plugin_utils._common._run_files import _journal
-from ..plugin_utils._operations._bundle import _bundle_needs, _packages
-
-MODULE = "quorate.kubernetes.package_repository"
-
-REMEDY = (
-    "bundle_package_hosts names the machines that download the packages. "
-    "Each needs the distribution of the hosts, and sources that have their architectures. "
-    "If the hosts have a mirror of their distribution, set it to []."
-)
+from ..plugin_utils._operations._bundle import _package_repository_action
 
 
 class ActionModule(_host_action.HostAction):
-    """Observe a connected machine, or let it download its share of the repositories."""
-
-    PLACE = _journal.CONTROL_NODE
-
-    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = _arguments.validate(self, ARGUMENT_SPEC)
-        machine = str(self._task.delegate_to or task_vars["inventory_hostname"])
-        names = arguments["names"] or _bundle_needs.collect_system_packages(self._templar, task_vars)
-        if not names:
-            return {"changed": False, "machine": machine, "distribution": "", "architecture": "", "plan": []}
-        try:
-            if arguments["state"] == "observed":
-                return {"changed": False, **self._observe(machine, task_vars)}
-            platform = next((entry for entry in arguments["machines"] if entry["machine"] == machine), None)
-            if platform is None:
-                platform = self._observe(machine, task_vars)
-            machines = arguments["machines"] or [platform]
-            architectures = _packages.assign_architectures(machine, machines, architectures=arguments["architectures"])
-            plan = [
-                self._download(Path(arguments["dest"], platform["distribution"], architecture), names, task_vars)
-                for architecture in architectures
-            ]
-        except (AnsibleError, ArtifactError, OSError, tarfile.TarError) as error:
-            raise _base.Refused(
-                f"{machine} cannot download the packages of the distribution. {error}\n{REMEDY}"
-            ) from None
-        result = {key: platform[key] for key in ("machine", "distribution", "architecture")}
-        return {**result, "changed": bool(plan), "plan": plan, "diff": _diff.format_plan(plan)}
-
-    def _observe(self, machine: str, task_vars: dict[str, Any]) -> dict[str, str]:
-        module_result = self._execute({"state": "observed"}, task_vars)
-        platform = {key: str(module_result.get(key)) for key in ("distribution", "architecture")}
-        # It becomes the name of a directory.
-        if not _packages.DISTRIBUTION_PATTERN.fullmatch(platform["distribution"]):
-            raise ArtifactError(f"Its /etc/os-release names the distribution {platform['distribution'][:80]!r}.")
-        return {"machine": machine, **platform}
-
-    def _download(self, directory: Path, names: Mapping[str, Sequence[str]], task_vars: dict[str, Any]) -> str:
-        """Fetch one repository into a directory DISTRIBUTION/ARCHITECTURE, and return its line of the plan."""
-        title = f"{directory.parent.name}/{directory.name}"
-        # Also in check mode: it is in the temporary directory of the run, and tells the module bundle what would come.
-        directory.mkdir(parents=True)
-        if self._task.check_mode:
-            return f"{title}: download the packages"
-        self._display.display(f"Downloading the packages of {title}")
-        self._execute({"dest": self.remote_path(), "architectures": [directory.name], "names": names}, task_vars)
-        with tempfile.TemporaryDirectory(dir=directory.parent) as work:
-            self._connection.fetch_file(self.remote_path(f"{directory.name}.tar"), f"{work}/archive")
-            _packages.unpack(Path(work, "archive"), directory)
-        sizes = [path.stat().st_size for path in directory.iterdir() if path.suffix in (".deb", ".rpm")]
-        return f"{title}: {len(sizes)} packages, {sum(sizes) / 1e6:.0f} MB"
-
-    def _execute(self, arguments: dict[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        module_result = self._execute_module(MODULE, module_args=arguments, task_vars=task_vars)
-        if module_result.get("failed"):
-            message = str(module_result.get("msg") or module_result)
-            raise ArtifactError(strip_unprintable(" ".join(message.split())))
-        return module_result
+    place = _journal.CONTROL_NODE
+    perform = _package_repository_action.run

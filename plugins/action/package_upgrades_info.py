@@ -5,21 +5,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from ..module_utils._problem import strip_unprintable
-from ..plugin_utils._action import _base, _package_action
+from ..plugin_utils._action import _package_action
 
 
 class ActionModule(_package_action.PackageAction):
-    """Wait for automatic updates first, because dependencies look broken in the middle of one."""
-
-    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        result = self.run_when_unlocked(lambda: self._execute_module(task_vars=task_vars), task_vars)
-        if result.get("failed"):
-            cause = strip_unprintable(" ".join(str(result.get("msg")).split()))
-            raise _base.Refused(
-                f"Looking for upgrades of packages failed: {cause}\n"
-                "Repair the package manager or its sources on this host, or omit reboot_upgrade_packages."
-            )
-        return result
+    perform = _package_action.list_upgrades

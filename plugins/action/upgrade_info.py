@@ -1,69 +1,13 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Action plugin of the module upgrade_info. It says what the run changes, and finds the APIs that are removed."""
+"""Action plugin of the module upgrade_info."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
-from ..module_utils._pools._model import POOL
 from ..plugin_utils._action import _api
-from ..plugin_utils._common import _ansible
-from ..plugin_utils._common._facts import _cluster_topology, _observation
-from ..plugin_utils._plan._rollout import _drain_reasons
-from ..plugin_utils._plan._run import _run_plan, _upgrade_scope
-from ..plugin_utils._settings._upstream import _apis
-from ..plugin_utils._settings._variables import _drain_settings
-
-DRAIN_VARIABLES = {"force": "workers_drain_unmanaged", "delete_emptydir_data": "workers_drain_emptydir"}
+from ..plugin_utils._observe._preflight import _upgrade_info_action
 
 
-def _list_drained_nodes(task_vars: Mapping[str, Any], settings: _drain_settings.DrainSettings) -> list[str]:
-    """Return the Nodes that the upgrade drains."""
-    topology = _cluster_topology.get_topology(task_vars)
-    survey = _run_plan.load().survey
-    hostvars = task_vars["hostvars"]
-    names = []
-    for host, observation in _observation.get_for_hosts(survey.nodes, hostvars, run=topology["run"]).items():
-        setting = _drain_reasons.read_setting(hostvars[host], playbook_drains=True)
-        if host not in survey.rebuild_runtime and _upgrade_scope.expects_drain(observation, topology, setting=setting):
-            names.append(topology["hosts"][host]["name"])
-    if survey.pool_master:
-        version = str(_upgrade_scope.get_target(topology))
-        nodes = task_vars["upgrade_cluster"].get("nodes", [])
-        # Their pods are read only before their update.
-        outdated = [
-            {**node, "rejected_pods": {}}
-            for node in nodes
-            if POOL in node["labels"] and node["version"] != f"v{version}"
-        ]
-        names += _drain_reasons.select_pool_nodes(
-            outdated,
-            setting=_drain_reasons.read_setting(settings.read_for_all_pools(), playbook_drains=True),
-            upgrades=True,
-            versions={**topology["versions"], "kubernetes": version},
-        )
-    return list(dict.fromkeys(names))
-
-
-class ActionModule(_api.InfoAction):
-    """Run the module with a client certificate that may read Secrets, in which Helm stores its releases."""
-
-    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        version = str(_upgrade_scope.get_target(_cluster_topology.get_topology(task_vars)))
-        nodes = task_vars.get("upgrade_cluster", {}).get("nodes", [])
-        of_play = _ansible.get_play_variable_names(self)
-        settings = _drain_settings.DrainSettings(self._templar, task_vars, play_variables=of_play, nodes=nodes)
-        drained = _list_drained_nodes(task_vars, settings)
-        self._task.args["drains"] = {
-            node: {option: settings.read(node, name) for option, name in DRAIN_VARIABLES.items()} for node in drained
-        }
-        self._task.args["version"] = version if _run_plan.load().survey.masters_to_upgrade else ""
-        result = super().perform(task_vars)
-        table = _apis.load(version)
-        removed = [
-            api for api in result.get("unstable_apis", []) if table and not table.has(api["api_version"], api["kind"])
-        ]
-        return {**result, "drained_nodes": drained, "removed_apis": removed}
+class ActionModule(_api.ApiAction):
+    perform = _upgrade_info_action.run

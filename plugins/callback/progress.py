@@ -42,10 +42,15 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ..plugin_utils._action import _contact
+from ..plugin_utils._action import _contact, _step
 from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._run_files import _journal, _new_hosts, _vaulted
 from ..plugin_utils._report import _run_report, _summary
+
+
+def _get_action(task: Any) -> str:
+    """Return the name of the step that a task runs, or else the full name of its action."""
+    return _step.get_name(task.args["run"]) if task.action == _step.ACTION else str(task.action)
 
 
 def _identify_task(result: Any) -> tuple[str, str]:
@@ -127,8 +132,8 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_ok(self, result: Any) -> None:
         self._forget_task(result)
         # Ansible converts the values when they are read, which takes long for an observation.
-        action = result.task.action
-        if action == "quorate.kubernetes.summary" and "absent" in result.result:
+        action = _get_action(result.task)
+        if action == "summary" and "absent" in result.result:
             self._has_summary = True
             self._left_out = set(result.result["absent"])
             self._further_steps = list(result.result["next"])
@@ -160,7 +165,7 @@ class CallbackModule(CallbackBase):
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         self.v2_runner_on_failed(result)
-        if result.task.action == "quorate.kubernetes.window":
+        if _get_action(result.task) == "window":
             self._ends_window.add(result.host.get_name())
 
     def v2_playbook_on_stats(self, stats: Any) -> None:

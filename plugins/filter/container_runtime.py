@@ -52,8 +52,8 @@ _value:
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ..plugin_utils._common._formats import _container_runtime
 from ..plugin_utils._common._plain import to_plain
+from ..plugin_utils._settings._programs import _container_runtime
 
 
 def container_runtime(

@@ -46,7 +46,7 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils._common._formats import _metrics_urls
+from ..plugin_utils._settings._network import _metrics_urls
 
 
 def local_metrics(_input: Sequence[str], *, balanced: bool, moved: Mapping[str, str] | None = None) -> dict[str, str]:

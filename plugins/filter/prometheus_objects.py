@@ -46,7 +46,7 @@ _value:
 from collections.abc import Callable
 from typing import Any
 
-from ..plugin_utils._common._formats import _scraping
+from ..plugin_utils._operations._monitoring import _scraping
 
 
 class FilterModule:

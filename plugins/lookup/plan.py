@@ -10,7 +10,7 @@ short_description: Internal. Read a field of the plan of the run
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - The plays of the collection take their hosts and batches from the plan. M(quorate.kubernetes.run_plan) decides its parts.
+  - The plays of the collection take their hosts and batches from the plan. The step C(run_plan) decides its parts.
   - A part that is not decided has no hosts. An unknown field is an error, also in a syntax check.
   - The field C(left_out) has the workers that have failed so far, and that the run goes on without. No other list has them.
   - The field C(has_outdated_records) is true if the cluster had newer records than the topology was computed from.

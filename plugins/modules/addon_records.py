@@ -11,7 +11,7 @@ short_description: Internal. Prune the objects of add-ons, write their records, 
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - The part of M(quorate.kubernetes.addons) that runs on a master. It works in the order of its short description, so an interrupted deletion keeps its record.
+  - The part of the step C(addons) that runs on a master. It works in the order of its short description, so an interrupted deletion keeps its record.
   - It deletes only objects that the collection has applied, and never a volume, a claim, a namespace or a CustomResourceDefinition.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes

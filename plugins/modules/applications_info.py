@@ -12,7 +12,7 @@ version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
   - Applications are Deployments, StatefulSets, DaemonSets, ReplicaSets without a Deployment, and the objects for which operators run pods.
-  - The action plugin keeps the result for M(quorate.kubernetes.summary). That fails if an application has not returned.
+  - The action plugin keeps the result for the step C(summary). That fails if an application has not returned.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action
@@ -41,7 +41,7 @@ options:
     elements: list
   drains:
     description:
-      - The batches of nodes that are drained, from the lookup P(quorate.kubernetes.drain_settings#lookup). By default those in the plan of the run.
+      - The batches of nodes that are drained, with their settings. By default those in the plan of the run.
     type: list
     elements: dict
   batches:

@@ -26,7 +26,7 @@ description:
   - It fails if the masters refuse a host of the inventory as expelled. Other hosts that only they refuse are added to C(expelled_hosts.txt).
   - It also fails if the addresses of more than one member of a running etcd cluster have changed. etcd would lose its quorum with the new certificates.
   - If etcd or an API server runs with a CA that a rotation has dropped, that CA signs the current one again. The result is added to C(ca.crt), so that
-    they can be restarted one at a time. M(quorate.kubernetes.rotation) removes it again.
+    they can be restarted one at a time. The step C(rotation) removes it again.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action

@@ -11,7 +11,7 @@ short_description: Internal. Try the connections between new hosts and their pee
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - All hosts take one O(step) after the other. M(quorate.kubernetes.connection_check) then judges what they have found.
+  - All hosts take one O(step) after the other. The step C(connection_check) then judges what they have found.
   - The action sets all options but O(stage) and O(step), from the plan of the run and the answers of the peers.
   - The task reports no change, and does not fail if the host does not answer.
 extends_documentation_fragment:

@@ -13,7 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Reads how far the write-ahead log of the member on this host goes. The member may run or not.
   - Can also make a snapshot with all entries of this log, from a copy of the data. If the log is damaged, the snapshot has only the database.
-  - The action plugin keeps the result and the snapshot on the control node until the run ends, for M(quorate.kubernetes.etcd_survivors).
+  - The action plugin keeps the result and the snapshot on the control node until the run ends, for the step C(etcd_survivors).
   - The module leaves the host as it was, so it does the same in check mode.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes

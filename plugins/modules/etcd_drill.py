@@ -11,7 +11,7 @@ short_description: Internal. Restore a snapshot into a throwaway etcd, and read 
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - The part of M(quorate.kubernetes.drill) that runs on an etcd node.
+  - The part of the step C(drill) that runs on an etcd node.
   - The throwaway etcd has a private directory and a token of its own. It listens only on Unix sockets in this directory.
   - It runs on one core, with a low priority for CPU and I/O. If memory runs out, the kernel ends it first. It also ends with the module.
   - No value leaves the host, only digests.

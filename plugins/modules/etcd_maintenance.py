@@ -99,7 +99,7 @@ cluster:
 from typing import Any
 
 from ..module_utils import _module
-from ..module_utils._etcd import _client, _maintenance_plan, _member_plan, _model, _quorum
+from ..module_utils._etcd import _client, _defragment_plan, _member_plan, _model, _quorum
 from ..module_utils._host import _host
 
 WHEN_CHOICES = ["needed", "always", "never"]
@@ -123,7 +123,7 @@ class EtcdMaintenance:
     def __init__(self, params: dict[str, Any]) -> None:
         self._params = params
         self._client = _client.EtcdClient(_client.EtcdConnection.from_params(params))
-        self._options = _maintenance_plan.MaintenanceOptions(
+        self._options = _defragment_plan.MaintenanceOptions(
             compact=params["compact"],
             defragment=params["defragment"],
             threshold=params["threshold"],
@@ -133,32 +133,32 @@ class EtcdMaintenance:
         self._free_bytes = {name: int(free) for name, free in params["free"].items()}
         self.cluster = self._client.read_cluster()
         self._cluster_before = self.cluster
-        self.steps = _maintenance_plan.plan_maintenance(self.cluster, self._options, self._free_bytes)
+        self.steps = _defragment_plan.plan_maintenance(self.cluster, self._options, self._free_bytes)
 
     def apply(self) -> None:
         for step in self.steps:
-            if step.verb == _maintenance_plan.COMPACT:
+            if step.verb == _defragment_plan.COMPACT:
                 self._compact(step.revision)
-            elif step.verb == _maintenance_plan.DEFRAGMENT:
+            elif step.verb == _defragment_plan.DEFRAGMENT:
                 self._defragment(step.member)
-            elif step.verb == _maintenance_plan.CANCEL:
+            elif step.verb == _defragment_plan.CANCEL:
                 self._client.retry(["downgrade", "cancel"], timeout=self._params["wait"])
             else:
                 self._disarm(step)
         if self.steps:
             self.cluster = self._client.read_cluster()
 
-    def _disarm(self, step: _maintenance_plan.MaintenanceStep) -> None:
+    def _disarm(self, step: _defragment_plan.MaintenanceStep) -> None:
         """Disarm all alarms. etcdctl cannot disarm a single one, so first check that no new alarm has to stay."""
 
         def is_disarmed() -> bool:
             self.cluster = self._client.read_cluster()
-            _maintenance_plan.refuse_corruption(self.cluster)
+            _defragment_plan.refuse_corruption(self.cluster)
             return not self.cluster.alarms
 
         if is_disarmed():
             return
-        if step.verb == _maintenance_plan.DISARM:
+        if step.verb == _defragment_plan.DISARM:
             self._refuse_if_still_full()
         self._client.retry(["alarm", "disarm"], timeout=self._params["wait"], done=is_disarmed)
 
@@ -172,9 +172,9 @@ class EtcdMaintenance:
 
     def _defragment(self, identity: int) -> None:
         member = self._wait_until_allowed(identity)
-        _maintenance_plan.check_disk_space(self.cluster, [identity], self._free_bytes)
+        _defragment_plan.check_disk_space(self.cluster, [identity], self._free_bytes)
         transferee = _member_plan.choose_transferee(self.cluster, member.name)
-        if transferee and _maintenance_plan.should_transfer_leadership(self.cluster, member):
+        if transferee and _defragment_plan.should_transfer_leadership(self.cluster, member):
             self._client.move_leader(transferee.identity, timeout=max(self._params["wait"], _client.COMMAND_SECONDS))
         self._client.run_etcdctl(["defrag"], endpoints=member.clients[:1], timeout=self._params["timeout"])
         if not member.learner:
@@ -209,7 +209,7 @@ class EtcdMaintenance:
             )
 
     def _refuse_if_still_full(self) -> None:
-        full = _maintenance_plan.list_full_members(self.cluster)
+        full = _defragment_plan.list_full_members(self.cluster)
         if full:
             raise _model.EtcdError(
                 f"The database of {', '.join(full)} is still full after the maintenance, so the alarm stays. "
@@ -230,7 +230,7 @@ def _format_sizes(cluster: _model.EtcdCluster) -> str:
 def main() -> None:
     module = _module.HostModule(argument_spec=ARGUMENT_SPEC, supports_check_mode=True)
     with module.failing_on(
-        _model.EtcdError, _maintenance_plan.MaintenanceRefused, _host.HostError, prefix="Maintaining etcd failed"
+        _model.EtcdError, _defragment_plan.MaintenanceRefused, _host.HostError, prefix="Maintaining etcd failed"
     ):
         maintenance = EtcdMaintenance(module.params)
         if not module.check_mode:

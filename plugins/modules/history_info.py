@@ -11,7 +11,7 @@ short_description: Internal. Read the records of the runs that have changed the 
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Masters and etcd members have these records. M(quorate.kubernetes.cluster_lock) writes them.
+  - Masters and etcd members have these records. The step C(cluster_lock) writes them.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._internal

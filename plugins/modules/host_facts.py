@@ -300,7 +300,7 @@ def _add_optional_sections(
     if params["addons"] and "kube-apiserver" in records:
         from ..module_utils._addons import _observe as _addons_observe
 
-        # Without this section, the module addons reads them when the API answers.
+        # Without this section, the step addons reads them when the API answers.
         with contextlib.suppress(_host.HostError, _client.KubernetesError):
             client = _kubernetes_observe.connect_as_controller(params["objects_server"])
             observation["addons"] = _addons_observe.observe(client)

@@ -30,7 +30,7 @@ options:
     default: []
   private:
     description:
-      - Read only the private keys, for M(quorate.kubernetes.kubeadm_keys).
+      - Read only the private keys, for the step C(kubeadm_keys).
     type: bool
     default: false
 """

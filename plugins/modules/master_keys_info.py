@@ -11,7 +11,7 @@ short_description: Internal. Read the CAs and keys that a master has
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Reads what M(quorate.kubernetes.rebuilt_pki) needs. The answer is masked, so that keys reach no result and no log.
+  - Reads what the step C(rebuilt_pki) needs. The answer is masked, so that keys reach no result and no log.
   - The action plugin sets all options.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module

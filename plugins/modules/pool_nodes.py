@@ -19,10 +19,6 @@ extends_documentation_fragment:
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._api
   - quorate.kubernetes._internal
-attributes:
-  check_mode: {support: full}
-  diff_mode: {support: full}
-  idempotent: {support: full}
 options:
   names:
     description: Names of the nodes. Those that belong to no pool are ignored.
@@ -30,7 +26,7 @@ options:
     elements: str
     required: true
   revisions:
-    description: The revision of each pool, as M(quorate.kubernetes.pool_definitions) returns it. Needed for O(state=present).
+    description: The revision of each pool, as the step C(pool_definitions) returns it. Needed for O(state=present).
     type: dict
     default: {}
   state:

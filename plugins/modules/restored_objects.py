@@ -11,17 +11,13 @@ short_description: Internal. Create the objects of a snapshot that a running clu
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - Compares the manifests that M(quorate.kubernetes.snapshot_objects) has written with the cluster, and asks for a confirmation.
+  - Compares the manifests that the step C(snapshot_objects) has written with the cluster, and asks for a confirmation.
   - Then creates the missing objects, binds retained volumes to their PVCs, and deletes the manifests. It overwrites no object.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes
   - quorate.kubernetes._attributes.action
   - quorate.kubernetes._api
   - quorate.kubernetes._internal
-attributes:
-  check_mode: {support: full}
-  diff_mode: {support: full}
-  idempotent: {support: full}
 options:
   confirmed:
     description: The checksum of the manifests. With any other value the task changes nothing, and fails with a preview that has the checksum.

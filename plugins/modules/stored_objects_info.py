@@ -11,7 +11,7 @@ short_description: Internal. Turn values of etcd into objects with a throwaway e
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - The part of M(quorate.kubernetes.snapshot_objects) that runs on a master.
+  - The part of the step C(snapshot_objects) that runs on a master.
   - Both servers have a network namespace with only a loopback interface, and keep their files in memory. They end with the module.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes

@@ -18,7 +18,7 @@ extends_documentation_fragment:
 options:
   cas:
     description:
-      - The certificate of each CA by its file name, as the filter P(quorate.kubernetes.trusted_cas#filter) returns them.
+      - The certificate of each CA by its file name.
     type: dict
     required: true
 """

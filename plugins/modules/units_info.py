@@ -13,7 +13,7 @@ author: quorate.kubernetes contributors (@quorate)
 description:
   - Reads the state, the files and the end of the journal of each unit, and the warnings of the kernel.
   - The host takes out the values of environment variables, those of the Secrets that its pods have mounted, and all that looks like a secret.
-  - The task returns none of it. M(quorate.kubernetes.diagnosis) takes out the secrets of the inventory, and writes the archive.
+  - The task returns none of it. The step C(diagnosis) takes out the secrets of the inventory, and writes the archive.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action

@@ -11,7 +11,7 @@ short_description: Internal. Read the APIs, Helm releases and pods that can brea
 version_added: 1.0.0
 author: quorate.kubernetes contributors (@quorate)
 description:
-  - M(quorate.kubernetes.preflight) judges the result. It has no value and no object of a release.
+  - The step C(preflight) judges the result. It has no value and no object of a release.
   - Data that cannot be read is listed in C(unread) and does not fail the task.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module

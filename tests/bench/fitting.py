@@ -1,6 +1,6 @@
 """Measures the CPU time in which a restore fits a snapshot to a rotated key: python -m tests.bench.fitting
 
-It runs the module restore_source as a preview does, and then as the confirmed restore does. The time that the same
+It runs the step restore_source as a preview does, and then as the confirmed restore does. The time that the same
 runs need for a snapshot with one Secret is the cost of Ansible itself, and is printed separately.
 """
 
@@ -64,7 +64,10 @@ def measure(snapshot: Path, collections: Path) -> float:
 
     began = read_cpu_seconds()
     for calls in ([{}], [confirmation, {"state": "prepared"}]):
-        tasks = [{"quorate.kubernetes.restore_source": {**arguments, **options}} for options in calls]
+        tasks = [
+            {"quorate.kubernetes.step": {"run": "_operations/_backup/_restore_source_step.py", **arguments, **options}}
+            for options in calls
+        ]
         play = {"hosts": "all", "gather_facts": False, "vars": {"cluster_topology": topology}, "tasks": tasks}
         (directory / "play.json").write_text(json.dumps([play], default=str))
         command = ["ansible-playbook", "--inventory=localhost,", "--connection=local", "play.json"]

@@ -12,6 +12,7 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _step
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _standalone
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _steps
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
@@ -100,11 +101,14 @@ def expand(file: Path, *, within: Sequence[Path] = ()) -> Iterator[Task]:
 
 
 def list_modules(file: Path) -> list[str]:
-    """The modules that a task file runs, in the order of their first use."""
+    """The modules and the steps of the control node that a task file runs, in the order of their first use."""
     modules = []
     for task in expand(file):
         action = next(key for key in task if "." in key)
-        modules.append(task[action]["module"] if action in WRAPPERS else action.rpartition(".")[2])
+        if action == _step.ACTION:
+            modules.append(_step.get_name(task[action]["run"]))
+        else:
+            modules.append(task[action]["module"] if action in WRAPPERS else action.rpartition(".")[2])
     working = [name for name in modules if name not in MINOR_MODULES]
     return list(dict.fromkeys(working or modules))
 
@@ -163,10 +167,14 @@ def find_playbook(role: Path) -> Path | None:
     return ROOT / f"playbooks/{named[1]}.yml" if named else None
 
 
+def reads_definition(task: Task) -> bool:
+    return FROM_DEFINITION in task or task.get(_step.ACTION, {}).get("run") == "_define/_component_plan_step.py"
+
+
 def applies_definition(step: Step, role: Path) -> bool:
     """Whether a step of another role compares or applies the components that this role defines."""
     definition = step.role / "tasks/definition.yml"
-    if not definition.is_file() or not any(FROM_DEFINITION in task for task in expand(step.file)):
+    if not definition.is_file() or not any(map(reads_definition, expand(step.file))):
         return False
     return any(role / "tasks/definition.yml" in find_role_files(task) for task in load(definition))
 

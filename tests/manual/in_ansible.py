@@ -67,7 +67,11 @@ def inventory(sources: list[str], extra_vars: list[str], playbook: str = "site")
     name = playbook if playbook in ("site", "upgrade") else ""
     traits = {"name": name, "upgrades": playbook == "upgrade", "fits_window": playbook in ("upgrade", "reboot")}
     arguments = {"lock": False, "playbook": traits}
-    data = {"hosts": "all", "gather_facts": False, "tasks": [{"quorate.kubernetes.topology": arguments}]}
+    data = {
+        "hosts": "all",
+        "gather_facts": False,
+        "tasks": [{"quorate.kubernetes.step": {"run": "_settings/_topology_step.py", **arguments}}],
+    }
     play = Play.load(data, variable_manager=variables, loader=loader)
     task = play.tasks[0].block[0]
     known = variables.get_vars(play=play, host=hosts.get_host("localhost"), task=task)
@@ -79,7 +83,8 @@ def inventory(sources: list[str], extra_vars: list[str], playbook: str = "site")
         loader=loader,
         templar=Templar(loader=loader, variables=known),
     )
-    result = action.perform(known)
+    action.variables = known
+    result = action.perform()
     warnings = [text for text in result.get("warnings", ()) if "cluster_accept_unsupported allows it" not in text]
     return {"problems": [*([result["msg"]] if result.get("failed") else []), *warnings]}
 

@@ -14,7 +14,7 @@ import yaml
 from cryptography.hazmat.primitives import serialization
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _container_runtime
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._programs import _container_runtime
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
 from tests import certificates
 from tests.bench.played.cluster import ROOT, Cluster

@@ -6,11 +6,11 @@ import os
 from pathlib import Path
 
 import pytest
+from ansible import constants
 
 PLUGINS = Path(__file__).parent / "plugins"
 # These start Ansible, derive keys from passphrases, or pack all code for hosts.
 SLOW = {
-    "action",
     "callback",
     "_pki",
     "_witness",
@@ -23,8 +23,20 @@ SLOW = {
 
 
 def pytest_itemcollected(item):
-    if item.path.is_relative_to(PLUGINS) and SLOW.isdisjoint(item.path.relative_to(PLUGINS).parts):
+    is_slow = _runs_tasks(item.path) or not SLOW.isdisjoint(item.path.relative_to(PLUGINS.parent).parts)
+    if item.path.is_relative_to(PLUGINS) and not is_slow:
         item.add_marker(pytest.mark.fast)
+
+
+def _runs_tasks(path):
+    return path.name.endswith(("_step.py", "_action.py"))
+
+
+@pytest.fixture(autouse=True)
+def _journal_of_its_own(request, tmp_path_factory, monkeypatch):
+    """The tests of steps and actions run them outside of a play."""
+    if _runs_tasks(request.path):
+        monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path_factory.mktemp("run")))
 
 
 @pytest.fixture(scope="session", autouse=True)

@@ -27,7 +27,7 @@ COMPUTED = {
     "_action/_ssh_login.py": ("ssh", "ssh-add", "ssh-keygen"),
     "_operations/_charts/_helm.py": ("helm",),
     "_operations/_bundle/_control.py": ("pip3",),
-    "_common/_formats/_bundle_contents.py": (),  # Python, and what it has installed
+    "_define/_artifacts/_bundle_contents.py": (),  # Python, and what it has installed
     "_define/_artifacts/_signatures.py": ("cosign", "gpgv"),
 }
 

@@ -6,6 +6,7 @@ import ast
 import fnmatch
 import functools
 import graphlib
+import inspect
 import os
 import re
 import sys
@@ -19,6 +20,8 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.doc_fragments import _attributes
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _model as _etcd_model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _step
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _arguments, _by_path
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools._program import resolve_import
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._network import _network
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _variable_rules
@@ -341,7 +344,8 @@ def lock_events(entries: Any, folder: Path, variables: dict[str, Any], within: t
     """Where plays or tasks take the lock of the cluster, and where they surely import the stage that releases it."""
     for entry in entries or ():
         own = variables | (entry.get("vars") or {})
-        state = (entry.get("quorate.kubernetes.cluster_lock") or {}).get("state", "")
+        step = entry.get(_step.ACTION) or {}
+        state = step["state"] if _step.get_name(step.get("run", "")) == "cluster_lock" else ""
         if state == "claimed" or ("claimed" in state and own.get("__cluster_lock", True)):
             yield "lock"
         for section in ("pre_tasks", "tasks", "post_tasks", "block", "rescue", "always"):
@@ -383,16 +387,50 @@ def test_missing_or_conditional_unlock_is_noticed(name: str) -> None:
 # --- plugins -----------------------------------------------------------------------------------------------------------
 
 
-def test_action_group_contains_all_modules() -> None:
-    modules = sorted(path.stem for path in (ROOT / "plugins/modules").glob("*.py"))
-    assert load(ROOT / "meta/runtime.yml")["action_groups"]["all"] == modules
+def test_action_group_contains_the_public_modules() -> None:
+    public = [
+        path.stem
+        for path in MODULES
+        if INTERNAL not in document(path, "DOCUMENTATION")["extends_documentation_fragment"]
+    ]
+    assert load(ROOT / "meta/runtime.yml")["action_groups"]["all"] == public
 
 
-# The shared action of modules that need nothing else from the control node.
-WITHOUT_MODULE = "host_module.py"
+def is_entry_point(path: Path) -> bool:
+    """Whether Ansible calls this file of plugin_utils. It connects its subject with all others."""
+    return bool(re.fullmatch(r"_\w+_(step|action)", path.stem)) and path.parent.name != "_action"
 
 
-@for_each([path for path in ACTIONS if path.name != WITHOUT_MODULE])
+@for_each(TASKS)
+def test_tasks_give_steps_the_arguments_that_they_declare(path: Path) -> None:
+    for arguments in (task[_step.ACTION] for task in dictionaries(load(path)) if _step.ACTION in task):
+        declared = _arguments.build_specification(_by_path.import_file(arguments["run"]).Arguments)
+        required = {name for name, option in declared.items() if option.get("required")}
+        assert required <= arguments.keys() - {"run"} <= declared.keys()
+
+
+def test_names_of_steps_are_unique() -> None:
+    """The history and plan files have only the name."""
+    names = [_step.get_name(path.name) for path in paths("plugins/plugin_utils/**/_*_step.py")]
+    names += [path.stem for path in MODULES]
+    assert sorted(names) == sorted(set(names))
+
+
+@for_each([*TASKS, *paths("roles/*/vars/**/*.yml", "plugins/plugin_utils/**/*.py")])
+def test_expressions_call_functions_with_options_that_they_have(path: Path) -> None:
+    calls = re.findall(
+        r"kubernetes\.call(?:\(|',)\s*'([^']+)'(?=(.*?)(?:\}\}|\"))", path.read_text(encoding="utf-8"), re.DOTALL
+    )
+    for reference, rest in calls:
+        parameters = inspect.signature(_by_path.find_function(reference)).parameters
+        assert set(re.findall(r",\s+(\w+)=", rest)) <= parameters.keys()
+
+
+# These run the module, the step or the function that a task names.
+WITHOUT_MODULE = ("api_module", "builtin", "from_definition", "host_module", "step")
+
+
+@for_each([path for path in ACTIONS if path.stem not in WITHOUT_MODULE])
 def test_action_has_a_module_that_documents_it(path: Path) -> None:
     module = ROOT / "plugins/modules" / path.name
     assert f"{FRAGMENT}.action" in document(module, "DOCUMENTATION")["extends_documentation_fragment"]
@@ -529,6 +567,7 @@ def test_imports_follow_the_order_of_a_run() -> None:
     backward = [
         f"{path.relative_to(top)} imports {file.relative_to(top)}"
         for path in top.glob("*/**/*.py")
+        if not is_entry_point(path)
         for file in imported_files(path)
         if file.is_relative_to(top)
         and order.index(file.relative_to(top).parts[0]) > order.index(path.relative_to(top).parts[0])
@@ -539,7 +578,7 @@ def test_imports_follow_the_order_of_a_run() -> None:
 def test_subjects_have_no_circular_imports() -> None:
     """A subject is a directory of module_utils, or one in a package of plugin_utils. All may import the files beside them."""
     subjects = paths("plugins/module_utils/_[a-z]*/", "plugins/plugin_utils/_[a-z]*/_[a-z]*/")
-    subject_of = {path: subject for subject in subjects for path in subject.rglob("*.py")}
+    subject_of = {path: subject for subject in subjects for path in subject.rglob("*.py") if not is_entry_point(path)}
     graph = graphlib.TopologicalSorter[Path]()
     for path, subject in subject_of.items():
         graph.add(subject, *{subject_of.get(file, subject) for file in imported_files(path)} - {subject})

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: tells what other software does to two managed files from damage.
+"""Private to quorate.kubernetes: accepts the edits that other software makes in two managed files.
 
 NVIDIA's toolkit saves the configuration of containerd in its own layout. Istio and Linkerd add a plugin to the CNI
 configuration. Such a file counts as unchanged while the settings of the collection in it are.

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the base classes of the action plugins for modules that use the Kubernetes API."""
+"""Private to quorate.kubernetes: the base class of the action plugins for modules that use the Kubernetes API."""
 
 from __future__ import annotations
 
@@ -77,11 +77,23 @@ class ApiAction(_host_action.HostAction):
     """Runs a module on a master with a short-lived client certificate, and prints what it waits for.
 
     Attributes:
-        GROUP: group of the certificate. It decides which permissions the master gets.
+        group: group of the certificate. It decides which permissions the master gets.
     """
 
-    GROUP = INSTALLER_GROUP
-    PLACE = _journal.CLUSTER
+    errors: tuple[type[Exception], ...] = (_authority.AuthorityError,)
+    group = INSTALLER_GROUP
+    place = _journal.CLUSTER
+
+    def perform(self) -> dict[str, Any]:
+        return self.call_once()
+
+    def call_once(self, **options: Any) -> Result:
+        """Run the module with the arguments of the task and these further ones, and wait for nothing."""
+        try:
+            arguments = {**self.build_arguments(), **options}
+        except _authority.AuthorityError as error:
+            return {"failed": True, "msg": str(error), "executions": 0}
+        return self.poll(arguments, timeout=0, merge=merge_wait_status)
 
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Run a module.
@@ -98,42 +110,40 @@ class ApiAction(_host_action.HostAction):
                 "Run again to use another master."
             ) from error
 
-    def identity(self, task_vars: Mapping[str, Any]) -> dict[str, str]:
+    def identity(self) -> dict[str, str]:
         """Issue the short-lived client certificate for the module, unless the task brings its own."""
-        host = str(self._task.delegate_to or task_vars.get("inventory_hostname", ""))
-        if reason := find_identity_problem(host, _cluster_topology.find_topology(task_vars)):
+        if reason := find_identity_problem(self.contacted_host, _cluster_topology.find_topology(self.variables)):
             raise AnsibleActionFail(reason)
-        if self._task.args.get("identity"):
-            return dict(self._task.args["identity"])
-        minutes = IDENTITY_MINUTES + math.ceil(float(self._task.args.get("wait_timeout") or 0) / 60)
-        pair = self.store(task_vars).issue(
-            authority="kubernetes", common_name=INSTALLER, organizations=[self.GROUP], minutes=minutes
+        if self.arguments.get("identity"):
+            return dict(self.arguments["identity"])
+        minutes = IDENTITY_MINUTES + math.ceil(float(self.arguments.get("wait_timeout") or 0) / 60)
+        pair = self.store().issue(
+            authority="kubernetes", common_name=INSTALLER, organizations=[self.group], minutes=minutes
         )
         return dataclasses.asdict(pair)
 
-    def store(self, task_vars: Mapping[str, Any]) -> _authority.AuthorityStore:
+    def store(self) -> _authority.AuthorityStore:
         """Open the pki directory, which holds the CAs of the cluster."""
-        directory = self._setting("pki_directory", task_vars)
+        directory = self._setting("pki_directory")
         if not directory:
             raise AnsibleActionFail(
                 "The directory of the CAs is not set. Set pki_directory as a variable or as an option of the task."
             )
-        return _authority.AuthorityStore(directory, self._setting("pki_passphrase", task_vars))
+        return _authority.AuthorityStore(directory, self._setting("pki_passphrase"))
 
     def get_host_arguments(self) -> dict[str, Any]:
         """Return the arguments of the task, without those that must stay on the control node."""
         private_names = ("pki_directory", "pki_passphrase")
-        return {name: value for name, value in self._task.args.items() if name not in private_names}
+        return {name: value for name, value in self.arguments.items() if name not in private_names}
 
-    def build_arguments(self, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    def build_arguments(self) -> dict[str, Any]:
         """Return the arguments that the module gets on the host, with a new client certificate."""
-        return {**self.get_host_arguments(), "identity": self.identity(task_vars)}
+        return {**self.get_host_arguments(), "identity": self.identity()}
 
     def poll(
         self,
         arguments: Mapping[str, Any],
         *,
-        task_vars: dict[str, Any],
         timeout: float,
         merge: Callable[[Result, Result], Result],
         tells_waited: bool = False,
@@ -143,56 +153,42 @@ class ApiAction(_host_action.HostAction):
 
         Args:
             arguments: arguments of the module.
-            task_vars: variables of the task.
             timeout: total time to wait in seconds.
             merge: merges the result so far with the next one.
             tells_waited: whether the module gets the seconds so far, in its option C(waited).
             carries: results that are only for the next execution, which gets them as options of the same names.
         """
-        short_name = self._task.action.rsplit(".", 1)[-1]
-        module = f"quorate.kubernetes.{short_name}"
         result: Result = {}
         carried: dict[str, Any] = {}
         start_time = time.monotonic()
         for executions, (seconds, is_last) in enumerate(split_wait(timeout), 1):
             if executions > 1:
-                _host_action.count_execution(self, kind=_executions.REPEAT, name=module)
+                _host_action.count_execution(self, kind=_executions.REPEAT, name=f"quorate.kubernetes.{self.name}")
             module_args = {**arguments, **carried, "wait_part": {"seconds": seconds, "last": is_last}}
             if tells_waited:
                 module_args["waited"] = time.monotonic() - start_time
-            latest = self._execute_module(module_name=module, module_args=module_args, task_vars=task_vars)
+            latest = self.run_module(self.name, module_args)
             carried = {name: latest.pop(name) for name in carries if name in latest}
             merged = merge(result, latest) if result else latest
             result = {**merged, "executions": executions}
             if latest.get("failed") or latest.get("unreachable") or not latest.get("waiting"):
                 break
-            self._show_waiting(latest["waiting"], task_vars, seconds=time.monotonic() - start_time)
+            self._show_waiting(latest["waiting"], seconds=time.monotonic() - start_time)
         return result
 
-    def _show_waiting(self, waiting: list[str], task_vars: Mapping[str, Any], *, seconds: float) -> None:
-        host = task_vars.get("inventory_hostname", "")
+    def _show_waiting(self, waiting: list[str], *, seconds: float) -> None:
+        host = self.variables.get("inventory_hostname", "")
         for cause in waiting[:MAX_SHOWN_CAUSES]:
             self._display.display(f"{host}: waiting for {seconds:.0f} s: {cause}")
         if len(waiting) > MAX_SHOWN_CAUSES:
             self._display.display(f"{host}: and {len(waiting) - MAX_SHOWN_CAUSES} more")
 
-    def _setting(self, name: str, task_vars: Mapping[str, Any]) -> str:
+    def _setting(self, name: str) -> str:
         """Return an option of the task, or else the variable with the same name."""
-        value = self._task.args.get(name)
+        value = self.arguments.get(name)
         if value is None:
-            value = self._templar.template(task_vars.get(name))
+            value = self._templar.template(self.variables.get(name))
         return str(value) if value else ""
-
-
-class InfoAction(ApiAction):
-    """Runs a module that uses the Kubernetes API once, and waits for nothing."""
-
-    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        try:
-            arguments = self.build_arguments(task_vars)
-        except _authority.AuthorityError as error:
-            return {"failed": True, "msg": str(error), "executions": 0}
-        return self.poll(arguments, task_vars=task_vars, timeout=0, merge=merge_wait_status)
 
 
 def merge_wait_status(first: Result, latest: Result) -> Result:

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: the base classes of all action plugins.
+"""Private to quorate.kubernetes: the base class of all action plugins.
 
-Each change passes them on its way into the journal.
+Each change passes it on its way into the journal.
 """
 
 from __future__ import annotations
@@ -11,16 +11,16 @@ from __future__ import annotations
 import gc
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any, ClassVar
+from typing import Any
 
 from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 
-from .._common import _ansible, _local
+from .._common import _ansible, _local, _plain
 from .._common._facts import _cluster_topology, _observation
 from .._common._run_files import _journal, _new_hosts, _vaulted
 from .._settings._variables import _templates, _vaulted_values
-from . import _arguments, _contact, _printed_result, _short_diff
+from . import _contact, _printed_result, _short_diff
 
 MAX_DETAILS = 100
 """A host may return a plan of any length."""
@@ -45,25 +45,61 @@ def _match_journal(message: str) -> str:
 
 
 class Action(ActionBase):
-    """Notes what a task changes.
+    """A running task. Steps and the functions of actions get it as their parameter C(task).
 
-    An action describes its changes with C(self.notes.add), in check mode and in a real run alike.
+    They describe their changes with C(task.notes.add), in check mode and in a real run alike.
 
     Attributes:
-        ERRORS: exceptions whose message is that of the failed task, besides L(Refused) and LocalError.
-        PLACE: where a change is that the action has not described. None for the host of the task.
+        errors: exceptions whose message is that of the failed task, besides L(Refused) and LocalError.
+        place: where a change is that the action has not described. None for the host of the task.
+        is_local: whether the task contacts no host.
+        variables: those of the task, not evaluated.
     """
 
-    ERRORS: ClassVar[tuple[type[Exception], ...]] = ()
-    PLACE: ClassVar[str | None] = None
-
+    errors: tuple[type[Exception], ...] = ()
+    place: str | None = _journal.CONTROL_NODE
+    is_local = True
     notes: _journal.Notes
+    variables: dict[str, Any]
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
         self._display = _vaulted.HidingDisplay()
 
-    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
+    @property
+    def name(self) -> str:
+        """The name of the module or the step, in the journal and in the history."""
+        return str(self._task.action).rpartition(".")[2]
+
+    @property
+    def arguments(self) -> dict[str, Any]:
+        return self._task.args
+
+    @property
+    def check_mode(self) -> bool:
+        return bool(self._task.check_mode)
+
+    @property
+    def diff_mode(self) -> bool:
+        return bool(self._task.diff)
+
+    @property
+    def tags(self) -> list[str]:
+        return self._task.tags
+
+    @property
+    def display(self) -> _vaulted.HidingDisplay:
+        return self._display
+
+    @property
+    def templar(self) -> Any:
+        return self._templar
+
+    @property
+    def loader(self) -> Any:
+        return self._loader
+
+    def perform(self) -> dict[str, Any]:
         """Do the work of the task, and return its result. Subclasses implement this instead of C(run)."""
         raise NotImplementedError
 
@@ -78,54 +114,57 @@ class Action(ActionBase):
         """Call L(perform), turn expected errors into a failed task, and write the changes to the journal."""
         # The process of a task is a fork. A full garbage collection would copy the memory that it shares with Ansible.
         gc.freeze()
-        task_vars = task_vars or {}
+        self.variables = task_vars = task_vars or {}
         phase = _journal.get_phase(task_vars)
         if phase != _journal.APPLY:
             # These phases hide changes from the output, so they must not be able to make one.
             _ansible.force_check_mode(self)
             _ansible.turn_off_diff(self)
         result: dict[str, Any] = super().run(tmp, task_vars)
-        self.notes = _journal.Notes(self._describe_task(phase, task_vars), run=_observation.get_run_id(task_vars))
+        self.notes = _journal.Notes(self._describe_task(phase), run=_observation.get_run_id(task_vars))
         if not (self._is_in_own_file() and _cluster_topology.find_topology(task_vars)):
             # The check of the inventory has not seen the variables of this task.
             _vaulted_values.search(self, task_vars, hosts={})
 
-        expected_errors: tuple[type[Exception], ...] = (Refused, _local.LocalError, *self.ERRORS)
+        expected_errors: tuple[type[Exception], ...] = (Refused, _local.LocalError, *self.errors)
         with _printed_result.hide_in_errors():
             try:
-                result.update(self.perform(task_vars))
+                result.update(self.perform())
             except expected_errors as error:
                 result.update(failed=True, msg=str(error))
             except AnsibleActionFail:
-                self._write_journal({"failed": True}, task_vars)
+                self._write_journal({"failed": True})
                 raise
-        self._write_journal(result, task_vars)
+        self._write_journal(result)
         if result.get("failed") and result.get("msg"):
             result["msg"] = _match_journal(str(result["msg"]))
-            if not self._requires_connection:
+            if self.is_local:
                 result["msg"] = _contact.add_report(result["msg"])
 
         if self.notes.only_compares:
             # A run that refuses its plan must not report changes that it has not made.
             result.pop("diff", None)
             result["changed"] = False
-        elif self._task.diff and result.get("diff") and self._should_shorten_diff(task_vars):
+        elif self.diff_mode and result.get("diff") and self._should_shorten_diff():
             result["diff"] = _short_diff.shorten(result["diff"], self.notes, _cluster_topology.get_topology(task_vars))
         return _printed_result.hide_vaulted(result, is_verbose=self.is_verbose)
 
-    def perform_other(self, module: str, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Run another action of the collection as a part of this task, and return its result."""
+    def load_other(self, name: str, arguments: Mapping[str, Any]) -> Action:
+        """Return the action of a module of the collection, whose L(perform) works as a part of this task."""
+        module = f"quorate.kubernetes.{name}"
         other: Action = _ansible.load_action(self, module, module=module, arguments=arguments)
         other.notes = self.notes
-        return other.perform(task_vars)
+        other.variables = self.variables
+        return other
 
     @property
     def is_verbose(self) -> bool:
         """Whether the user has asked for complete output with -v."""
         return bool(self._display.verbosity)
 
-    def is_task_of_collection(self, task_vars: Mapping[str, Any]) -> bool:
-        return task_vars.get("ansible_collection_name") == "quorate.kubernetes" and not self.notes.task.is_hook
+    @property
+    def is_of_collection(self) -> bool:
+        return self.variables.get("ansible_collection_name") == "quorate.kubernetes" and not self.notes.task.is_hook
 
     def _is_in_own_file(self) -> bool:
         """Return whether the task is written in a role or a playbook of the collection."""
@@ -133,35 +172,34 @@ class Action(ActionBase):
         root = _templates.ROLES.resolve().parent
         return path.is_relative_to(root / "roles") or path.is_relative_to(root / "playbooks")
 
-    def _should_shorten_diff(self, task_vars: Mapping[str, Any]) -> bool:
+    def _should_shorten_diff(self) -> bool:
         """Diffs stay complete with -v, and in the tasks of users, who may read them from the result."""
-        if not self.is_task_of_collection(task_vars):
+        if not self.is_of_collection:
             return False
-        if not _cluster_topology.find_topology(task_vars) or not _new_hosts.are_known():
+        if not _cluster_topology.find_topology(self.variables) or not _new_hosts.are_known():
             return False
         return not self.is_verbose
 
-    def _describe_task(self, phase: str, task_vars: Mapping[str, Any]) -> _journal.Task:
-        module = str(self._task.action).rpartition(".")[2]
-        step = task_vars.get("__cluster_step")
+    def _describe_task(self, phase: str) -> _journal.Task:
+        step = self.variables.get("__cluster_step")
         return _journal.Task(
-            host=str(task_vars.get("inventory_hostname", "")),
-            module=module,
-            name=str(self._task.name or module),
+            host=str(self.variables.get("inventory_hostname", "")),
+            module=self.name,
+            name=str(self._task.name or self.name),
             phase=phase,
             step=str(step["name"]) if step else "",
-            is_check=bool(self._task.check_mode),
-            is_local=not self._requires_connection,
-            is_hook="__cluster_hook" in task_vars,
+            is_check=self.check_mode,
+            is_local=self.is_local,
+            is_hook="__cluster_hook" in self.variables,
         )
 
-    def _write_journal(self, result: Mapping[str, Any], task_vars: Mapping[str, Any]) -> None:
+    def _write_journal(self, result: Mapping[str, Any]) -> None:
         notes = self.notes
         has_failed = bool(result.get("failed"))
         has_changed = bool(result.get("changed"))
         never_changes = _ansible.never_changes(self._task)
         is_check_in_real_stage = notes.task.is_check and not notes.only_compares
-        if is_check_in_real_stage and (never_changes or not task_vars.get("ansible_check_mode")):
+        if is_check_in_real_stage and (never_changes or not self.variables.get("ansible_check_mode")):
             # Such a task asks what a module would do. That is not what the run would do.
             return
         if has_changed and not (notes.changes or has_failed or never_changes):
@@ -173,32 +211,15 @@ class Action(ActionBase):
         """Note the task itself as the change, because its action has not said what it changes."""
         task = self.notes.task
         plan = result.get("plan")
-        host = self.PLACE
+        host = self.place
         if host is None and self._task.run_once:
             host = _journal.CLUSTER
         self.notes.add(
             kind=_journal.TASK,
             name=task.name,
             action=task.module,
-            content=self._task.args,
+            content=_plain.to_plain(self.arguments),
             details=plan[:MAX_DETAILS] if isinstance(plan, list) else (),
             host=host,
             implied_by=self.list_causes(task.host),
         )
-
-
-class LocalAction(Action):
-    """Works on the control node, from the arguments of its task, the topology and the facts. No host is contacted."""
-
-    ARGUMENT_SPEC: ClassVar[dict[str, Any]] = {}
-    PLACE = _journal.CONTROL_NODE
-
-    _requires_connection = False
-
-    def work(self, arguments: Mapping[str, Any], task_vars: dict[str, Any]) -> dict[str, Any]:
-        """Compute the return values of the module from its validated arguments. Raise L(Refused) to stop the run."""
-        raise NotImplementedError
-
-    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        arguments = _arguments.validate(self, self.ARGUMENT_SPEC)
-        return {"changed": False, **self.work(arguments, task_vars)}

@@ -45,8 +45,36 @@ class HostAction(_base.Action):
     FACTS: ClassVar[frozenset[str]] = frozenset()
 
     checks_root = False
+    is_local = False
+    place: str | None = None
 
-    _requires_connection = True
+    @property
+    def connection(self) -> Any:
+        return self._connection
+
+    @property
+    def contacted_host(self) -> str:
+        """The host that the task is delegated to, or else its own."""
+        return str(self._task.delegate_to or self.variables.get("inventory_hostname", ""))
+
+    def run_module(self, name: str, arguments: Mapping[str, Any]) -> dict[str, Any]:
+        """Run a module of the collection on the host."""
+        module = f"quorate.kubernetes.{name}"
+        return self._execute_module(module, module_args=dict(arguments), task_vars=self.variables)
+
+    def try_module(self, name: str, arguments: Mapping[str, Any], *, seconds: int) -> dict[str, Any]:
+        """Run a module on a host that may be down or hang. Both give a failed result, and no exception."""
+        try:
+            with _ansible.limit_time(seconds):
+                return self.run_module(name, arguments)
+        except _ansible.NoAnswer:
+            return {"failed": True, "msg": f"it has not answered within {seconds} s"}
+        except (AnsibleError, OSError) as error:
+            return {"failed": True, "msg": str(error)}
+
+    def run_command(self, command: str, *, data: bytes | None = None, as_root: bool = True) -> dict[str, Any]:
+        """Run a shell command on the host, and return C(rc), C(stdout) and C(stderr)."""
+        return self._low_level_execute_command(command, in_data=data, sudoable=as_root)
 
     def remote_path(self, *names: str) -> str:
         """Return the temporary directory of this task on the host, or a path in it.
@@ -61,7 +89,7 @@ class HostAction(_base.Action):
 
     def _execute_module(self, *args: Any, **kwargs: Any) -> dict[str, Any]:
         """Run a module on the host. All remote executions of the collection's action plugins use this method."""
-        self._use_pipelining()
+        self.use_pipelining()
         variables = with_silent_discovery(kwargs.get("task_vars") or {}, delegate=self._task.delegate_to)
         kwargs["task_vars"] = variables
         module = kwargs.get("module_name")
@@ -84,7 +112,7 @@ class HostAction(_base.Action):
         count_execution(self, kind=_executions.COMMAND, name=self._task.action)
         return super()._low_level_execute_command(*args, **kwargs)
 
-    def _use_pipelining(self) -> None:
+    def use_pipelining(self) -> None:
         """Turn on pipelining. Without it, Ansible writes the module and its arguments to a file on the host."""
         if _ansible.enable_pipelining(self):
             return
@@ -92,7 +120,7 @@ class HostAction(_base.Action):
         if self._connection.become:
             connection = f"{connection} with {self._connection.become.name}"
         raise AnsibleActionFail(
-            f"Nothing was sent to this host: the arguments of {self._task.action} hold secrets, and Ansible would "
+            f"Nothing was sent to this host: the arguments of {self.name} hold secrets, and Ansible would "
             "write them to a file there. Unset ANSIBLE_KEEP_REMOTE_FILES, and use a connection and a become method "
             f"that can pipeline, such as ssh with sudo (now: {connection})."
         )

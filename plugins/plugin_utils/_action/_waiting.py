@@ -8,7 +8,6 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from .._state._pki import _authority
 from . import _api
 
 
@@ -31,10 +30,7 @@ class WaitingAction(_api.ApiAction):
 
     SECONDS: int
 
-    def perform(self, task_vars: dict[str, Any]) -> dict[str, Any]:
-        try:
-            arguments = {"since": int(time.time()), **self.build_arguments(task_vars)}
-        except _authority.AuthorityError as error:
-            return {"failed": True, "msg": str(error), "executions": 0}
+    def perform(self) -> dict[str, Any]:
+        arguments = {"since": int(time.time()), **self.build_arguments()}
         timeout = float(arguments.get("wait_timeout", self.SECONDS))
-        return self.poll(arguments, task_vars=task_vars, timeout=timeout, merge=_merge_results)
+        return self.poll(arguments, timeout=timeout, merge=_merge_results)

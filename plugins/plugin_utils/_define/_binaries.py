@@ -14,11 +14,13 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ...module_utils import _version
 from ...module_utils._artifacts import _plan
 from ...module_utils._host_observation import Observation
 from .._common import _ansible, _inventory_sources
+from .._common._facts._cluster_topology import Topology
 from .._common._run_files import _run_folder
-from .._settings._versions import _trial
+from .._settings._versions import _trial, _versions
 from .._settings._versions._versions import KUBERNETES
 from ._artifacts._run_memory import RequestCache
 from ._artifacts._sources import ArtifactResolver
@@ -71,3 +73,14 @@ def build_resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str
     memory = RequestCache(str(_run_folder.path("artifacts")), host=host)
     inventory = _inventory_sources.format_options(_ansible.get_command_line().get("inventory") or ())
     return ArtifactResolver(settings, check=check, progress=action._display.display, memory=memory, inventory=inventory)
+
+
+def list_image_archives(topology: Topology, *, host: str, further: bool = False) -> list[str]:
+    """Return the archives that a node imports if it has no registry. C(further) adds the other images of a bundle."""
+    binaries_directory = topology["binaries"]["kubernetes"].rsplit("/", 2)[0]
+    kinds = ["node", *topology["hosts"][host]["kinds"]]
+    used_packages = _versions.list_used_packages([kinds])
+    versions = {image: topology["versions"][image] for image in _version.IMAGES if image in used_packages}
+    if further:
+        versions |= {name: image["version"] for name, image in topology["further_images"].items()}
+    return [f"{binaries_directory}/{image}/{version}/{image}.tar" for image, version in versions.items()]

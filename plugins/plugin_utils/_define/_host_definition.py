@@ -13,6 +13,7 @@ import importlib
 from collections.abc import Mapping
 from typing import Any
 
+from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
 from ansible.template import trust_as_template
 
@@ -33,18 +34,18 @@ class Part:
     Attributes:
         roles: the role that defines it, and then the other roles whose variables it has.
         variable: its variable with the arguments of C(module).
-        module: the module that compares it with the host.
+        module: the module that applies it.
         etcd_instance: see roles/etcd/vars/main/instances.yml.
     """
 
     roles: tuple[str, ...]
     variable: str
-    module: str = "component_plan"
+    module: str = "components"
     etcd_instance: str = "objects"
 
     @property
     def has_components(self) -> bool:
-        return self.module == "component_plan"
+        return self.module == "components"
 
 
 PARTS = {
@@ -57,8 +58,8 @@ PARTS = {
     "node": Part(_visible_roles.NODE, "__workers_definition"),
 }
 
-MODULES = ("artifacts", "certificates", "component_plan", "components")
-"""The modules that compare or apply a part."""
+MODULES = ("artifacts", "certificates", "components")
+"""The modules that apply a part."""
 
 
 def preload() -> None:
@@ -66,6 +67,17 @@ def preload() -> None:
     _expressions.preload_roles()
     for module in MODULES:
         importlib.import_module(f"ansible_collections.quorate.kubernetes.plugins.action.{module}")
+
+
+def read_part(action: ActionBase, task_vars: Mapping[str, Any], name: str) -> dict[str, Any]:
+    """Return a part, and keep it for later tasks. An error in it fails the task."""
+    definition = PartDefinition(action, task_vars, name)
+    try:
+        arguments = definition.get_arguments()
+    except _component_definitions.DefinitionError as error:
+        raise AnsibleActionFail(str(error)) from None
+    definition.save()
+    return arguments
 
 
 class PartDefinition:

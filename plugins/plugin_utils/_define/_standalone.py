@@ -14,6 +14,7 @@ from typing import Any
 
 from ...module_utils import _component_table
 from ...module_utils._component_table import ComponentRow
+from .._common._facts._cluster_topology import Topology
 from .._settings._variables._templates import ROLES
 
 CA = "/etc/kubernetes/pki/ca.crt"
@@ -144,3 +145,8 @@ def build_rbac_objects(*, of_pools: Collection[str]) -> Iterator[dict[str, Any]]
             "roleRef": {"apiGroup": RBAC, "kind": "ClusterRole", "name": identity.group},
             "subjects": [{"apiGroup": RBAC, "kind": "Group", "name": group} for group in groups],
         }
+
+
+def list_rbac_objects(topology: Topology) -> list[dict[str, Any]]:
+    of_pools = ["node", *topology["network"]["node_kinds"]] if topology["pools"] else []
+    return list(build_rbac_objects(of_pools=of_pools))

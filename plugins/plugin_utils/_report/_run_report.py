@@ -140,7 +140,7 @@ def has_remedy(action: str, result: Mapping[str, Any]) -> bool:
 
 def suggest_next_step(action: str, result: Mapping[str, Any]) -> str:
     """Say what to do after a later failure, if this task must not be repeated. Otherwise return an empty string."""
-    if action == "quorate.kubernetes.rotation" and result.get("ended"):
+    if action == "rotation" and result.get("ended"):
         return "run the playbook backup. The rotation is finished, and the same command would begin another one"
     if action == "quorate.kubernetes.restored_nodes":
         return "run the playbook site. etcd is restored, and the same command would lose what was written since"

@@ -14,6 +14,7 @@ import re
 from collections.abc import Mapping, Sequence
 
 from ...module_utils._host import _host, _units
+from ...module_utils._host._host import HostError
 from .._common import _local
 
 UNIT_DIRECTORY = "/etc/systemd/system"
@@ -68,7 +69,12 @@ def choose_name(name: str, *, service: str, sources: Sequence[str], directory: s
         return unique_name
     if not _is_installed(name):
         return name
-    command = _units.read_service_commands([name])[name]
+    try:
+        command = _units.read_service_commands([name])[name]
+    except HostError as error:
+        raise HostError(
+            f"No timer was changed, because systemd did not say which cluster has {name}: {error}"
+        ) from None
     # A template of the user may name no inventory. Then a cluster without such a template is not its owner.
     hides_inventory = not _list_inventories(command) and not _list_inventories(service.replace('"', ""))
     return name if hides_inventory or _uses_inventory(command, sources) else unique_name

@@ -77,7 +77,7 @@ def check_run(run: RunSettings) -> None:
     if run.is_first_check:
         _unread_files.check(run)
     # After a provisional check, the records of the cluster may still supply these addresses.
-    if run.arguments["needs_addresses"] and not run.arguments["provisional"]:
+    if run.arguments.needs_addresses and not run.arguments.provisional:
         run.report(_host_checks.check_addresses_are_known(inventory))
     run.report(find_problems(inventory))
     run.report(_flag_checks.find_problems(inventory))
@@ -109,7 +109,7 @@ def _check_values(run: RunSettings) -> None:
         _value_checks.find_problems,
         pods=run.inventory.get_setting("cluster_pod_network"),
         versions=_version_checks.select_valid_versions(run.inventory),
-        installs=run.arguments["installs"],
+        installs=run.arguments.installs,
         has_template=run.templates.has,
         tasks_problem=functools.partial(_value_checks.check_tasks_file, loader=run.action._loader),
     )

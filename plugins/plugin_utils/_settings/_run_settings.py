@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Iterable, Mapping
-from typing import Any
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any, Literal
 
 from ansible.plugins.action import ActionBase
 
@@ -20,9 +20,53 @@ from ._variables._templates import Templates
 from ._versions import _trial
 
 
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Arguments:
+    """The arguments of the step topology.
+
+    Attributes:
+        abilities: what the kernels of all nodes can do, such as C(nftables) and C(policies). It decides the defaults of
+            a new cluster. C(policies) also makes a running cluster enforce NetworkPolicies by default.
+        addresses: addresses that this run has found, by host. They are added to C(node_addresses.txt) next to the
+            inventory, if the step takes the run lock.
+        expelled: hosts that will be expelled in this run, in addition to those in C(expelled_hosts.txt) next to the
+            inventory.
+        installs: whether this run installs binaries. The step then checks that their source directory exists.
+        lock: whether to take the run lock that prevents two runs on the same inventory. It is never taken in check
+            mode.
+        manifests: whether to read and check the manifests that the inventory names. A playbook that applies none must
+            not depend on them.
+        needs_addresses: whether to fail if the address of a master or of an etcd member is not known yet.
+        playbook: what the playbook says about itself. The step begins the plan of the run with it.
+        provisional: whether the run reads the cluster records next. It then computes the topology again if
+            C(needs_addresses) is not met.
+        refuses: the mildest kind of problem that stops the run. Milder ones give a warning. C(ineffective) is for a run
+            that applies settings, and C(no_start) for one that has another purpose but writes the files of components.
+        replaced: etcd members that will be replaced in this run, each with its spare. They are added to those in
+            C(etcd_replaced.txt) next to the inventory.
+        run_id: ID of the run, if it already has one. Facts that were collected with this ID stay valid.
+        saves_keys: whether this run saves an archive of the keys. The step then refuses an empty
+            C(pki_archive_passphrase).
+    """
+
+    abilities: Sequence[str] = ()
+    addresses: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    expelled: Sequence[str] = ()
+    installs: bool = False
+    lock: bool = True
+    manifests: bool = True
+    needs_addresses: bool = False
+    playbook: Playbook = dataclasses.field(default_factory=Playbook)
+    provisional: bool = False
+    refuses: Literal["ineffective", "no_start", "unusable"] = "ineffective"
+    replaced: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    run_id: str = ""
+    saves_keys: bool = False
+
+
 @dataclasses.dataclass
 class RunSettings:
-    """The inventory, as one task of the action topology has read it.
+    """The inventory, as one task of the step topology has read it.
 
     Attributes:
         arguments: those of the task.
@@ -35,7 +79,7 @@ class RunSettings:
     """
 
     action: ActionBase
-    arguments: Mapping[str, Any]
+    arguments: Arguments
     task_vars: dict[str, Any]
     variables: Mapping[str, Mapping[str, Any]]
     host_directories: Collection[str]
@@ -49,7 +93,7 @@ class RunSettings:
     def report(self, problems: Iterable[Problem], warnings: Iterable[str] = ()) -> None:
         """Add the result of a check. Problems of settings that the run does not apply only give a warning."""
         # A later check of the same run must not refuse what the first one has accepted.
-        mildest = Effect[self.arguments["refuses"].upper()] if self.is_first_check else Effect.UNUSABLE
+        mildest = Effect[self.arguments.refuses.upper()] if self.is_first_check else Effect.UNUSABLE
         tolerated: list[Problem] = []
         for problem in problems:
             (self.problems if problem.effect >= mildest else tolerated).append(problem)
@@ -58,15 +102,15 @@ class RunSettings:
     @property
     def is_first_check(self) -> bool:
         """A run checks the inventory again when it learns addresses or records. It then passes its ID."""
-        return not self.arguments["run"]
+        return not self.arguments.run_id
 
     @property
     def checks_manifests(self) -> bool:
-        return self.is_first_check and self.arguments["manifests"]
+        return self.is_first_check and self.arguments.manifests
 
     @property
     def playbook(self) -> Playbook:
-        playbook = Playbook(**self.arguments["playbook"])
+        playbook = self.arguments.playbook
         if self.inventory.trial.keeps_nodes:
             playbook = dataclasses.replace(playbook, drains=False, renews_pods=False, tests_canaries=False)
         if self.inventory.trial.request == _trial.ROLLBACK:

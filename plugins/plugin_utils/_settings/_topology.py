@@ -25,12 +25,11 @@ from ...module_utils._names import (
     to_node_name,
 )
 from .._common._facts._cluster_topology import Api, Expectations, Host, Network, Remote, Requirements, Topology
-from .._common._formats import _metrics_urls
 from .._common._plain import to_plain
 from . import _addon_table, _cluster_checks
 from ._hosts import _partial_answers, _pool_checks
 from ._model import Inventory
-from ._network import _isolation, _network, _ports
+from ._network import _isolation, _metrics_urls, _network, _ports
 from ._programs import _sandbox
 from ._sizes import _initial_defaults, _size_table
 from ._upstream import _repeated_flags

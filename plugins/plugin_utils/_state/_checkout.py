@@ -16,7 +16,7 @@ from .._common import _ansible, _inventory_sources, _local
 from .._common._facts._cluster_topology import Remote
 from .._settings._hosts import _group_checks, _host_checks, _other_tools
 from .._settings._network import _dns_port
-from .._settings._run_settings import RunSettings
+from .._settings._run_settings import Arguments, RunSettings
 from .._settings._variables import _expressions, _reader, _unread_sources
 from .._settings._versions import _versions
 from . import _state_directory
@@ -27,7 +27,7 @@ from ._witness import _pki_summary
 
 def read_settings(
     action: ActionBase,
-    arguments: Mapping[str, Any],
+    arguments: Arguments,
     task_vars: dict[str, Any],
     *,
     variables: Mapping[str, Mapping[str, Any]],
@@ -43,9 +43,9 @@ def read_settings(
         templar=action._templar,
         task_vars=task_vars,
         play_variable_names=_ansible.get_play_variable_names(action),
-        again=bool(arguments["run"]),
+        again=bool(arguments.run_id),
         # The timer that renews certificates, and most members of a team, do without this secret.
-        unneeded=() if arguments["saves_keys"] else ("pki_archive_passphrase",),
+        unneeded=() if arguments.saves_keys else ("pki_archive_passphrase",),
     )
     parsed = reader.read(groups, variables=variables, folder=directory)
     if not directory:
@@ -136,7 +136,7 @@ class ClusterDirectory:
 
     def remember(self) -> None:
         """Save what later tasks need to compare the checkout with the cluster."""
-        needs_addresses = self._run.arguments["needs_addresses"]
+        needs_addresses = self._run.arguments.needs_addresses
         with _memory.edit() as memory:
             memory.secrets = _memory.derive_secrets(self._store) if self._store else []
             memory.is_outdated = needs_addresses and any(_host_checks.check_addresses_are_known(self._run.inventory))
@@ -162,9 +162,9 @@ class ClusterDirectory:
         run.inventory, problems = _inventory_records.with_host_records(
             dataclasses.replace(run.inventory, groups=groups),
             directory=self._path,
-            replaced=run.arguments["replaced"],
-            expelled=run.arguments["expelled"],
-            addresses=run.arguments["addresses"],
+            replaced=run.arguments.replaced,
+            expelled=run.arguments.expelled,
+            addresses=run.arguments.addresses,
         )
         run.report([*group_problems, *problems])
 
@@ -181,7 +181,7 @@ class ClusterDirectory:
         inventory, scale_problems = _defaults_record.with_initial_defaults(
             inventory,
             self._store,
-            abilities=run.arguments["abilities"],
+            abilities=run.arguments.abilities,
             directory=self._path,
             becomes_copy=run.makes_copy,
         )

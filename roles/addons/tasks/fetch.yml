@@ -1,4 +1,5 @@
 ---
 - name: Fetch and check the add-ons
-  quorate.kubernetes.addons:
+  quorate.kubernetes.step:
+    run: _operations/_addons/_addons_step.py
     state: fetched

@@ -1,6 +1,7 @@
 ---
 - name: Check the hosts
-  quorate.kubernetes.adoption_plan:
+  quorate.kubernetes.step:
+    run: _operations/_adoption/_adoption_plan_step.py
     goal: preflight
   # One report for all hosts.
   run_once: true

@@ -1,7 +1,8 @@
 ---
 # The guards of the roles etcd and masters ask systemd whether anything would stop. It knows no static pod.
 - name: Wait until this run holds the run lock
-  quorate.kubernetes.cluster_lock:
+  quorate.kubernetes.step:
+    run: _state/_lock/_cluster_lock_step.py
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"
 
@@ -21,7 +22,8 @@
   when: __adopt_part == 'etcd'
 
 - name: Check that this run still holds the run lock
-  quorate.kubernetes.cluster_lock:
+  quorate.kubernetes.step:
+    run: _state/_lock/_cluster_lock_step.py
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"
     # Otherwise the results of the tasks before would be outdated.

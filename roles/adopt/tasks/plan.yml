@@ -10,7 +10,8 @@
   when: __adopt_goal == 'finish'
 
 - name: Decide what is left to do
-  quorate.kubernetes.adoption_plan:
+  quorate.kubernetes.step:
+    run: _operations/_adoption/_adoption_plan_step.py
     goal: "{{ __adopt_goal }}"
     confirmed: "{{ adopt_confirmed }}"
     lost: "{{ cluster_lost_hosts | default([]) | quorate.kubernetes.as_list }}"

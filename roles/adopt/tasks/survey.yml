@@ -9,7 +9,8 @@
   ignore_unreachable: true
 
 - name: Write the inventory and the report
-  quorate.kubernetes.kubeadm_survey:
+  quorate.kubernetes.step:
+    run: _operations/_adoption/_survey/_kubeadm_survey_step.py
     directory: "{{ adopt_survey_directory | default('', true) }}"
   # They are files of the control node.
   run_once: true

@@ -5,7 +5,7 @@
 # A step runs only if a host needs it.
 #
 #   STEP                                        HOSTS     TASK FILE     MODULES
-#   Prepare the bundle                          together  prepare.yml   bundle
+#   Prepare the bundle                          once      prepare.yml   bundle
 #   Download the packages of the distributions  together  packages.yml  package_repository
 #   Write the archive                           together  write.yml     bundle
 #

@@ -1,6 +1,7 @@
 ---
 - name: Check the settings and the tools
-  quorate.kubernetes.bundle:
+  quorate.kubernetes.step:
+    run: _operations/_bundle/_bundle_step.py
     path: "{{ bundle_file }}"
     architectures: "{{ bundle_architectures | quorate.kubernetes.as_list }}"
     versions: "{{ bundle_versions | quorate.kubernetes.as_list }}"
@@ -8,4 +9,5 @@
     control_architecture: "{{ bundle_control_architecture }}"
     programs: "{{ bundle_programs | quorate.kubernetes.as_list }}"
     state: prepared
+  run_once: true
   register: __bundle_prepared

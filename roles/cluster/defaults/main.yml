@@ -171,11 +171,11 @@ cluster_foreign_variables:
   - node_exporter_*
 
 # No settings: the playbooks of the collection pass these parameters to the role.
-__cluster_playbook: {}  # what the playbook says about itself, see the module topology
+__cluster_playbook: {}  # what the playbook says about itself, see the step topology
 __cluster_installs: false  # whether the playbook installs binaries. Others do not need their directory
 __cluster_saves_keys: false  # whether it saves an archive of the keys. Others do not need its passphrase
 __cluster_manifests: true  # whether the manifests of the inventory are read and checked
-__cluster_refuses: ineffective  # the mildest problem of a setting that stops the run, see the module topology
+__cluster_refuses: ineffective  # the mildest problem of a setting that stops the run, see the step topology
 __cluster_lock: true  # false: other runs may work on the cluster meanwhile
 __cluster_needs: ""  # the kind of host that a playbook works on, if it has no plan that is verified
 __cluster_observes: ""  # the stage observe sets the kind of host that it needs
@@ -191,7 +191,7 @@ __cluster_updates_records: false  # whether the topology is computed again if th
 __cluster_run: ""  # the token of the run, if it has a topology already
 __cluster_addresses: {}  # found on the hosts
 __cluster_abilities: []  # of all kernels
-__cluster_window_state: checked  # this and the next two are options of the module window
+__cluster_window_state: checked  # this and the next two are options of the step window
 __cluster_window_before: ""
 __cluster_window_hosts: []
 __cluster_digests: {}  # of the facts before a hook

@@ -1,6 +1,7 @@
 ---
 - name: Check the inventory and all variables
-  quorate.kubernetes.topology:
+  quorate.kubernetes.step:
+    run: _settings/_topology_step.py
     installs: "{{ __cluster_installs }}"
     saves_keys: "{{ __cluster_saves_keys }}"
     manifests: "{{ __cluster_manifests }}"
@@ -13,7 +14,7 @@
     provisional: "{{ __cluster_updates_records }}"
     lock: "{{ __cluster_lock }}"
     replaced: "{{ __cluster_replaced }}"
-    run: "{{ __cluster_run }}"
+    run_id: "{{ __cluster_run }}"
     playbook: "{{ __cluster_playbook }}"
   # One topology for all hosts.
   run_once: true
@@ -25,7 +26,7 @@
   ansible.builtin.set_fact:
     "{{ __cluster_variable }}": >-
       {{ __cluster_checked.topology if __cluster_variable == 'cluster_topology'
-      else query('quorate.kubernetes.variable', __cluster_variable, topology=__cluster_checked.topology,
+      else query('quorate.kubernetes.call', '_settings/_topology_step.py:convert_variable', __cluster_variable, topology=__cluster_checked.topology,
       play_variables=__cluster_checked.play_variables) | first }}
   loop: "{{ ['cluster_topology'] + __cluster_converted.get(inventory_hostname, []) }}"
   loop_control:
@@ -39,7 +40,8 @@
     __cluster_converted: "{{ __cluster_checked.converted | default({}) }}"
 
 - name: Check that no tag and no limit leaves out the run
-  quorate.kubernetes.run_check:
+  quorate.kubernetes.step:
+    run: _plan/_run/_run_check_step.py
     state: begun
     needs: "{{ __cluster_needs or __cluster_observes or omit }}"
   # One answer for all hosts.

@@ -43,7 +43,8 @@
   run_once: true
 
 - name: Check that the hosts reach each other
-  quorate.kubernetes.connection_check:
+  quorate.kubernetes.step:
+    run: _observe/_connections/_connection_check_step.py
     stage: "{{ __cluster_check }}"
   register: __cluster_connections
   # One verdict for all hosts.

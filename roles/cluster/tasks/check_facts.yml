@@ -1,6 +1,7 @@
 ---
 - name: Look for facts that shadow variables
-  quorate.kubernetes.fact_check:
+  quorate.kubernetes.step:
+    run: _settings/_variables/_fact_check_step.py
     digests: "{{ __cluster_digests }}"
   # It reads all hosts.
   run_once: true

@@ -1,4 +1,5 @@
 ---
 - name: Compare binaries, certificates and components
-  quorate.kubernetes.compare_host:
+  quorate.kubernetes.step:
+    run: _define/_compare_host_step.py
   register: __cluster_comparison

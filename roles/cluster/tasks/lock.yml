@@ -3,7 +3,8 @@
   ansible.builtin.import_tasks: check.yml
 
 - name: Take the run lock, if the run needs it, and read the records
-  quorate.kubernetes.cluster_lock:
+  quorate.kubernetes.step:
+    run: _state/_lock/_cluster_lock_step.py
     state: "{{ 'claimed' if __cluster_lock else 'read' }}"
     host: "{{ __cluster_lock_host }}"
     update: "{{ __cluster_updates_records }}"

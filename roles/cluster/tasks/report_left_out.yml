@@ -1,4 +1,5 @@
 ---
 - name: Report why the worker was left out
-  quorate.kubernetes.left_out:
+  quorate.kubernetes.step:
+    run: _report/_left_out_step.py
     reason: "{{ __cluster_reason if __cluster_reason is defined else __cluster_failure }}"

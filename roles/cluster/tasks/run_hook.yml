@@ -1,7 +1,8 @@
 ---
 # The modules of a hook can return any fact of a compromised host. See plugins/plugin_utils/_settings/_variables/_shadowing_facts.py.
 - name: Note the facts before the hook
-  quorate.kubernetes.fact_check:
+  quorate.kubernetes.step:
+    run: _settings/_variables/_fact_check_step.py
   # It reads all hosts.
   run_once: true
   register: __cluster_facts_before

@@ -1,7 +1,8 @@
 ---
 # cluster_window_end is read each time, so an expression can move the end while the run works.
 - name: "Keep the run within its window: {{ __cluster_window_state }}"
-  quorate.kubernetes.window:
+  quorate.kubernetes.step:
+    run: _plan/_run/_window_step.py
     state: "{{ __cluster_window_state }}"
     end: "{{ cluster_window_end }}"
     timezone: "{{ cluster_window_timezone }}"

@@ -1,6 +1,7 @@
 ---
 - name: Collect the diagnosis
-  quorate.kubernetes.diagnosis:
+  quorate.kubernetes.step:
+    run: _operations/_diagnosis/_diagnosis_step.py
     state: "{{ __diagnose_state }}"
     directory: "{{ diagnose_directory }}"
     history_length: "{{ cluster_history_length | default(20) }}"

@@ -4,7 +4,8 @@
   ignore_errors: true  # noqa: ignore-errors - the archive lists the failure
   block:
     - name: Plan the run from the state of the hosts
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: survey
         identify: true
       # One plan for all hosts.
@@ -18,7 +19,8 @@
       when: __diagnose_survey is succeeded
 
     - name: Compare workers with the same settings
-      quorate.kubernetes.run_plan:
+      quorate.kubernetes.step:
+        run: _plan/_run/_run_plan_step.py
         part: preview_survey
       when: __diagnose_survey is succeeded and __pki_checked is succeeded
       # One plan for all hosts.

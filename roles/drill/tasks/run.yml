@@ -1,7 +1,8 @@
 ---
 # Before anything can fail. So a drill that is killed does not leave the pass of an earlier one as the last word.
 - name: Record that a drill has begun
-  quorate.kubernetes.cluster_records:
+  quorate.kubernetes.step:
+    run: _state/_records/_cluster_records_step.py
     drill: begun
   # Another snapshot says nothing about the latest one.
   when: drill_snapshot == 'latest'
@@ -14,7 +15,8 @@
   register: __drill_etcd
 
 - name: Check the snapshot as a restore does, and restore it into a throwaway etcd
-  quorate.kubernetes.drill:
+  quorate.kubernetes.step:
+    run: _operations/_drill/_drill_step.py
     api_server_flags: "{{ hostvars[__drill_master].masters_api_server_flags | default({}) | quorate.kubernetes.as_declared('masters_api_server_flags') }}"
     archive_directory: "{{ pki_archive_directory | default(cluster_topology.directory ~ '/snapshots') }}"
     archive_passphrase: "{{ pki_archive_passphrase | default(pki_passphrase) | default('') }}"
@@ -33,7 +35,8 @@
   register: __drill_result
 
 - name: Record that the drill has passed
-  quorate.kubernetes.cluster_records:
+  quorate.kubernetes.step:
+    run: _state/_records/_cluster_records_step.py
     drill: passed
     drill_snapshot: "{{ __drill_result.snapshot }}"
   when: drill_snapshot == 'latest'

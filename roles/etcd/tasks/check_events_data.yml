@@ -1,6 +1,7 @@
 ---
 - name: Decide which members bootstrap the etcd for Events, keep their data, or join
-  quorate.kubernetes.etcd_bootstrap:
+  quorate.kubernetes.step:
+    run: _plan/_etcd/_etcd_bootstrap_step.py
     events: true
     data: "{{ __etcd_log }}"
     cluster: "{{ cluster_topology.etcd_events_initial_cluster }}"

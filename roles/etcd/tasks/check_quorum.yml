@@ -1,6 +1,7 @@
 ---
 - name: Wait until this run holds the run lock
-  quorate.kubernetes.cluster_lock:
+  quorate.kubernetes.step:
+    run: _state/_lock/_cluster_lock_step.py
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"
 
@@ -20,7 +21,8 @@
   register: etcd_before_restart
 
 - name: Check that this run still holds the run lock
-  quorate.kubernetes.cluster_lock:
+  quorate.kubernetes.step:
+    run: _state/_lock/_cluster_lock_step.py
     state: held
     majority: "{{ cluster_lock_majority | default(true) }}"
     # Otherwise the result of the task before would be outdated.

@@ -3,7 +3,7 @@
   ansible.builtin.import_tasks: check_data.yml
 
 - name: Compare the member with its definition
-  quorate.kubernetes.from_definition:
+  quorate.kubernetes.step:
+    run: _define/_component_plan_step.py
     part: etcd
-    module: component_plan
   register: etcd_plan

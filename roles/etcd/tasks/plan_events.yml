@@ -3,7 +3,7 @@
   ansible.builtin.import_tasks: check_events_data.yml
 
 - name: Compare the member of the etcd for Events with its definition
-  quorate.kubernetes.from_definition:
+  quorate.kubernetes.step:
+    run: _define/_component_plan_step.py
     part: events
-    module: component_plan
   register: etcd_events_plan

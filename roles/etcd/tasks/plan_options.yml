@@ -1,6 +1,6 @@
 ---
 - name: Compare the optional components with their definitions
-  quorate.kubernetes.from_definition:
+  quorate.kubernetes.step:
+    run: _define/_component_plan_step.py
     part: options
-    module: component_plan
   register: etcd_options_plan

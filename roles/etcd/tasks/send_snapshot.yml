@@ -1,6 +1,7 @@
 ---
 - name: Send the snapshot to the backup storage, and verify it there
-  quorate.kubernetes.remote_snapshot:
+  quorate.kubernetes.step:
+    run: _state/_remote/_remote_snapshot_step.py
     path: "{{ __etcd_saved.fetched.path | default(__etcd_saved.path) }}"
     pki_directory: "{{ __etcd_pki_directory }}"
     pki_passphrase: "{{ pki_passphrase | default('') }}"

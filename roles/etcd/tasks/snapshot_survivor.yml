@@ -6,7 +6,8 @@
     quiet: true
 
 - name: Save a snapshot from the member with the newest data
-  quorate.kubernetes.etcd_survivors:
+  quorate.kubernetes.step:
+    run: _operations/_backup/_etcd_survivors_step.py
     snapshot_directory: "{{ etcd_snapshot_destination }}"
     pki_directory: "{{ __etcd_pki_directory }}"
     pki_passphrase: "{{ pki_passphrase | default('') }}"

@@ -13,7 +13,8 @@
   ansible.builtin.import_tasks: etcd_status.yml
 
 - name: Remove members that answer again from the record
-  quorate.kubernetes.etcd_healing:
+  quorate.kubernetes.step:
+    run: _operations/_heal/_heal_step.py
     directory: "{{ __heal_directory }}"
     members: "{{ cluster_topology.etcd }}"
     spares: "{{ cluster_topology.etcd_spares }}"

@@ -1,6 +1,7 @@
 ---
 - name: Choose a spare for each dead member
-  quorate.kubernetes.etcd_spares:
+  quorate.kubernetes.step:
+    run: _operations/_heal/_spares_step.py
     dead: "{{ __heal_decided.dead }}"
     data: "{{ __heal_data }}"
   # One choice for all hosts.
@@ -18,7 +19,8 @@
     __cluster_run: "{{ cluster_topology.run }}"
 
 - name: Decide which spares join, and which API servers get their addresses
-  quorate.kubernetes.run_plan:
+  quorate.kubernetes.step:
+    run: _plan/_run/_run_plan_step.py
     part: replacement
     healing:
       # A promoted spare goes through the steps of joining again, which skip what is done.
@@ -28,7 +30,8 @@
   run_once: true
 
 - name: Decide which members with damaged data join again
-  quorate.kubernetes.run_plan:
+  quorate.kubernetes.step:
+    run: _plan/_run/_run_plan_step.py
     part: rejoin
     healing:
       rejoin: "{{ __heal_decided.rejoin }}"
@@ -37,7 +40,8 @@
 
 # Before the first change, so that the next check continues an interrupted attempt, and counts one that fails.
 - name: Record the attempt
-  quorate.kubernetes.etcd_healing:
+  quorate.kubernetes.step:
+    run: _operations/_heal/_heal_step.py
     directory: "{{ __heal_directory }}"
     rejoin: "{{ __heal_decided.rejoin }}"
     state: rejoining

@@ -1,6 +1,7 @@
 ---
 - name: Decide whether a member is replaced
-  quorate.kubernetes.etcd_healing:
+  quorate.kubernetes.step:
+    run: _operations/_heal/_heal_step.py
     directory: "{{ __heal_directory }}"
     members: "{{ cluster_topology.etcd }}"
     spares: "{{ cluster_topology.etcd_spares }}"

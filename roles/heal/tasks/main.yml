@@ -7,18 +7,18 @@
 #
 #   STEP                                                         HOSTS     TASK FILE          MODULES
 #   Query every etcd member for its status                       together  etcd_status.yml    etcd_info
-#   Decide whether members are replaced                          once      decide.yml         etcd_healing, run_plan
+#   Decide whether members are replaced                          once      decide.yml         heal, run_plan
 #   Create spares with the hook new_spare, if there are too few  together  make_spares.yml    topology, set_fact, run_check, cluster_lock, witness, run_plan,
-#                                                                                             etcd_healing
-#   Decide again with the new spares                             together  decide_again.yml   topology, set_fact, run_check, etcd_info, etcd_healing, run_plan
+#                                                                                             heal
+#   Decide again with the new spares                             together  decide_again.yml   topology, set_fact, run_check, etcd_info, heal, run_plan
 #   Cancel the replacement of members that answer again          together  cancel.yml         topology, set_fact, run_check, cluster_lock, witness, etcd_info,
-#                                                                                             etcd_healing
+#                                                                                             heal
 #   Observe the host                                             together  observe.yml        host_facts
-#   Choose the spares                                            once      choose_spares.yml  etcd_spares, topology, set_fact, run_check, cluster_lock, witness,
-#                                                                                             run_plan, etcd_healing
-#   Record which spare replaces which member                     once      record.yml         etcd_healing
-#   Record that the members have joined                          once      record_rejoin.yml  etcd_healing
-#   Report the replacements                                      once      report.yml         etcd_healing
+#   Choose the spares                                            once      choose_spares.yml  spares, topology, set_fact, run_check, cluster_lock, witness,
+#                                                                                             run_plan, heal
+#   Record which spare replaces which member                     once      record.yml         heal
+#   Record that the members have joined                          once      record_rejoin.yml  heal
+#   Report the replacements                                      once      report.yml         heal
 #
 # `make docs` writes this comment from the playbook, playbooks/files/steps.yml, the task files and meta/argument_specs.yml.
 

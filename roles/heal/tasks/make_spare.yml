@@ -18,7 +18,9 @@
 
 # If the run is killed before this task, the next one calls the hook with the same key.
 - name: Record that the machine was created
-  quorate.kubernetes.etcd_healing:
+  quorate.kubernetes.step:
+    run: _operations/_heal/_heal_step.py
     directory: "{{ __heal_directory }}"
     key: "{{ __heal_machine.key }}"
     state: provided
+  run_once: true

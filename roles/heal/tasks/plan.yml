@@ -1,6 +1,7 @@
 ---
 - name: Decide which hosts take part
-  quorate.kubernetes.run_plan:
+  quorate.kubernetes.step:
+    run: _plan/_run/_run_plan_step.py
     part: healing
     healing:
       action: "{{ 'look' if heal_mode == 'look' else __heal_decided.decision.action }}"

@@ -1,6 +1,7 @@
 ---
 - name: Record the planned replacements
-  quorate.kubernetes.etcd_healing:
+  quorate.kubernetes.step:
+    run: _operations/_heal/_heal_step.py
     directory: "{{ __heal_directory }}"
     members: "{{ cluster_topology.etcd }}"
     replaced: "{{ cluster_topology.etcd_replaced }}"

@@ -7,7 +7,8 @@
 
 # Last, so that the next check repeats what is missing if the run is interrupted before.
 - name: Record that the replacements are finished
-  quorate.kubernetes.etcd_healing:
+  quorate.kubernetes.step:
+    run: _operations/_heal/_heal_step.py
     directory: "{{ __heal_directory }}"
     spares: "{{ lookup('quorate.kubernetes.plan', 'replacement.spares') }}"
     state: finished

@@ -9,7 +9,9 @@
     state: "{{ 'started' if heal_watcher | bool else 'absent' }}"
 
 - name: Note that the timer has another name
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     next: ["use the name {{ __heal_watcher_name }} with systemctl and journalctl. When it was installed, another inventory had {{ heal_watcher_unit }}."]
     state: noted
+  run_once: true
   when: heal_watcher | bool and __heal_watcher_name != heal_watcher_unit

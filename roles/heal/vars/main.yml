@@ -12,7 +12,7 @@ __heal_events: "{{ etcd_events_directory | default('/var/lib/etcd-events') }}"
 __heal_data: "{{ etcd_data_directory | default('/var/lib/etcd') }}/member"
 __heal_log: "{{ (etcd_log_directory | default('', true) or __heal_data) ~ '/wal' }}"
 
-__heal_report: "{{ cluster_topology.etcd_replaced | quorate.kubernetes.healing_report(**__heal_outcome) }}"
+__heal_report: "{{ cluster_topology.etcd_replaced | quorate.kubernetes.call('_operations/_heal/_report.py:format_lines', **__heal_outcome) }}"
 __heal_outcome:
   directory: "{{ __heal_directory }}"
   advice: "{{ __heal_begun.advice }}"
@@ -28,5 +28,5 @@ __heal_inventories: "{{ ansible_inventory_sources | map('regex_replace', '^', '-
 
 __heal_watcher_service: "{{ lookup('ansible.builtin.template', heal_watcher_unit_template) }}"
 __heal_watcher_name: >-
-  {{ lookup('quorate.kubernetes.timer_name', heal_watcher_unit,
+  {{ heal_watcher_unit | quorate.kubernetes.call('_report/_timers.py:choose_name',
   service=__heal_watcher_service, sources=ansible_inventory_sources, directory=cluster_topology.directory) }}

@@ -13,7 +13,8 @@ __log_shipper_components:
     user: log-shipper
     directories:
       - path: /etc/kubernetes/log-shipper
-    files: "{{ __log_shipper_files + node_trusted_cas | default([]) | quorate.kubernetes.trust_inputs('/etc/kubernetes/log-shipper') }}"
+    files: >-
+      {{ __log_shipper_files + node_trusted_cas | default([]) | quorate.kubernetes.call('_define/_trust.py:list_inputs', '/etc/kubernetes/log-shipper') }}
     ready:
       url: http://127.0.0.1:8888/metrics
 

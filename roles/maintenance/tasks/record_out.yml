@@ -12,13 +12,16 @@
   when: __maintenance_host in cluster_topology.nodes and __maintenance_host not in lookup('quorate.kubernetes.plan', 'order.drain_nodes')
 
 - name: Record that the host is out
-  quorate.kubernetes.maintenance_record:
+  quorate.kubernetes.step:
+    run: _plan/_maintenance/_maintenance_record_step.py
     hosts: ["{{ __maintenance_host }}"]
     state: present
 
 - name: Note that the host may be shut down
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     done: ["{{ __maintenance_out if __maintenance_has_answered else __maintenance_silent }}"]
     next: ["{{ __maintenance_return }}"]
     state: noted
+  run_once: true
   when: not ansible_check_mode  # a preview allows nothing

@@ -42,7 +42,9 @@
   loop: [prometheus.yml, rules.yml, dashboard.json, operator.yml]
 
 - name: Summarize the run
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     done:
       - The files for Prometheus and Grafana {{ 'would be' if ansible_check_mode else 'are' }} in {{ monitoring_directory }}.
       - The client certificate {{ 'is valid until ' ~ __monitoring_certificate.not_after if __monitoring_certificate.not_after else 'would be new' }}.
+  run_once: true

@@ -33,7 +33,8 @@
   changed_when: true # it runs only if a network is missing
 
 - name: Note what the operating system lacks
-  quorate.kubernetes.plan_note:
+  quorate.kubernetes.step:
+    run: _plan/_run/_plan_note_step.py
     kind: system
     name: packages and firewall
     action: prepare

@@ -15,7 +15,8 @@ __node_sysctls:
 __node_kinds: "{{ cluster_topology.hosts[inventory_hostname].kinds }}"
 
 __node_lacks: >-
-  {{ cluster_topology | quorate.kubernetes.host_preparation(host=inventory_hostname, observation=ansible_facts.host_observation, **__node_needs) }}
+  {{ cluster_topology | quorate.kubernetes.call('_observe/_host_preparation.py:find_missing', host=inventory_hostname,
+  observation=ansible_facts.host_observation, **__node_needs) }}
 __node_needs:
   packages: "{{ {} | quorate.kubernetes.merge_settings(node_packages, node_extra_packages) }}"
   networks: "{{ node_firewall_networks and node_firewall_networks | quorate.kubernetes.as_list }}"
@@ -54,7 +55,7 @@ __node_sysctl_file:
   path: /etc/sysctl.d/99-zz-kubernetes.conf
   template: "{{ node_sysctl_template }}"
 
-__node_distribution_files: "{{ __node_kinds | quorate.kubernetes.distribution_files }}"
+__node_distribution_files: "{{ __node_kinds | quorate.kubernetes.call('_define/_distribution_files.py:list_files') }}"
 
 # journald has no component of its own, because a node would restart it when the component is new.
 __node_journald_file:

@@ -6,7 +6,8 @@
     public: true
 
 - name: Verify the releases, and write their checksums
-  quorate.kubernetes.pin:
+  quorate.kubernetes.step:
+    run: _define/_artifacts/_pin_step.py
     versions: "{{ pin_versions | quorate.kubernetes.as_list }}"
     architectures: "{{ pin_architectures | quorate.kubernetes.as_list }}"
     signatures: "{{ pin_signatures }}"
@@ -16,3 +17,4 @@
     lock_file: "{{ artifacts_lock_file }}"
     digests: "{{ __pin_digests }}"
     keys: "{{ __pin_keys }}"
+  run_once: true

@@ -2,7 +2,7 @@
 # Issues the certificates that a host lacks or has to renew, and installs the CA bundles of ../vars/main/trust.yml.
 #
 # 1. The host creates each key, and sends a signing request: plugins/module_utils/_pki/_apply.py
-# 2. The control node signs the request with the CA in pki_directory: plugins/action/certificates.py
+# 2. The control node signs the request with the CA in pki_directory: plugins/plugin_utils/_define/_certificates_action.py
 # 3. The host installs the certificate. Its key has never left it.
 #
 # A host gets the certificates of all its kinds. ../vars/main/certificates.yml defines them, with their users, names and owners.

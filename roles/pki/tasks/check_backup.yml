@@ -1,6 +1,7 @@
 ---
 - name: Check that the saved keys decrypt the snapshot
-  quorate.kubernetes.backup_check:
+  quorate.kubernetes.step:
+    run: _operations/_backup/_backup_check_step.py
     snapshot: "{{ __pki_snapshot or omit }}"
     archive: "{{ __pki_archived.path | default(omit) }}"
     external_keys: "{{ pki_archive_external_keys | quorate.kubernetes.as_list }}"

@@ -1,6 +1,7 @@
 ---
 - name: Keep the CAs, keys and records in the backup storage
-  quorate.kubernetes.remote_state:
+  quorate.kubernetes.step:
+    run: _state/_remote/_remote_state_step.py
     pki_directory: "{{ pki_directory }}"
     passphrase: "{{ pki_archive_passphrase }}"
     pki_passphrase: "{{ pki_passphrase }}"

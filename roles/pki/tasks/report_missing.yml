@@ -14,7 +14,9 @@
 
     # This is no error, because the timer has to work while the inventory has a new host.
     - name: Note the hosts that are not built yet
-      quorate.kubernetes.summary:
+      quorate.kubernetes.step:
+        run: _report/_summary_step.py
         next: ["there are no certificates to renew on {{ __pki_unbuilt | join(', ') }}. Build these hosts: {{ __pki_site_command }}"]
         state: noted
+      run_once: true
       when: __pki_unbuilt | length > 0

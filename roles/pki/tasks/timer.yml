@@ -32,7 +32,9 @@
     state: "{{ 'started' if __pki_timer.installed | bool else 'absent' }}"
 
 - name: Note that the timer has another name
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     next: ["use the name {{ __pki_timer_name }} with systemctl and journalctl. When it was installed, another inventory had {{ __pki_timer.unit }}."]
     state: noted
+  run_once: true
   when: __pki_timer.installed | bool and __pki_timer_name != __pki_timer.unit

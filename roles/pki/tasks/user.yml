@@ -31,7 +31,8 @@
   register: pki_user_written
 
 - name: Record the kubeconfig for the playbook history
-  quorate.kubernetes.access_record:
+  quorate.kubernetes.step:
+    run: _state/_records/_access_record_step.py
     state: issued
     user: "{{ pki_user }}"
     path: "{{ pki_user_written.path }}"
@@ -39,13 +40,15 @@
   when: pki_user_written is changed  # noqa: no-handler
 
 - name: Note what to do with the file
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     state: noted
     next:
       - >-
         {{ pki_user_written.path }} is valid until {{ pki_user_written.not_after }}. Send it over a safe channel.
         To withdraw the access, run this playbook with -e pki_user={{ pki_user }} -e pki_user_revoke=true
       - "{{ __pki_permissions if pki_user_namespace else __pki_no_permissions }}"
+  run_once: true
   vars:
     __pki_permissions: >-
       See what the role {{ pki_user_role }} allows: kubectl --kubeconfig {{ pki_user_written.path | quote }} auth can-i --list

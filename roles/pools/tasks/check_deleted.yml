@@ -16,5 +16,6 @@
       To delete a pool, first set its maximum to 0, and delete its machines and their Nodes.{{ __pools_volume_warning if __pools_volumes else '' }}
     quiet: true
   vars:
-    __pools_volumes: "{{ __pools_read.volumes | default({}) | quorate.kubernetes.volume_lines(__pools_plan.without_pool) }}"
+    __pools_volumes: >-
+      {{ __pools_read.volumes | default({}) | quorate.kubernetes.call('_plan/_rollout/_volume_report.py:format_text', __pools_plan.without_pool) }}
     __pools_volume_warning: "\nThe data of these volumes is lost with the machines, so copy it first:\n{{ __pools_volumes }}"

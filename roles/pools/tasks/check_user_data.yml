@@ -1,10 +1,12 @@
 ---
 - name: Compare the user data with the CAs
-  quorate.kubernetes.user_data:
+  quorate.kubernetes.step:
+    run: _operations/_pools/_user_data_step.py
     directory: "{{ pools_user_data_directory }}"
     pki_directory: "{{ pools_pki_directory }}"
     pki_passphrase: "{{ pools_pki_passphrase }}"
     unit_template: "{{ pools_agent_unit_template }}"
+  run_once: true
   check_mode: true
   changed_when: false
   register: __pools_written

@@ -4,7 +4,8 @@
   ansible.builtin.import_tasks: check_deleted.yml
 
 - name: Delete the tokens and definitions
-  quorate.kubernetes.pool_definitions:
+  quorate.kubernetes.step:
+    run: _operations/_pools/_pool_definitions_step.py
     server: "{{ __pools_server }}"
     pki_directory: "{{ pools_pki_directory }}"
     pki_passphrase: "{{ pools_pki_passphrase }}"

@@ -15,7 +15,8 @@
       register: __pools_read
 
     - name: Note that labels and taints differ
-      quorate.kubernetes.plan_note:
+      quorate.kubernetes.step:
+        run: _plan/_run/_plan_note_step.py
         kind: pools
         name: labels and taints
         action: set
@@ -25,7 +26,8 @@
       when: __pools_plan.properties | length > 0
 
     - name: Note that nodes get the revision
-      quorate.kubernetes.plan_note:
+      quorate.kubernetes.step:
+        run: _plan/_run/_plan_note_step.py
         kind: pools
         name: nodes
         action: "{{ 'drain_and_update' if __pools_drained_batches | length > 0 else 'update' }}"

@@ -10,7 +10,8 @@
     replace: true
 
 - name: Publish the configuration for new machines
-  quorate.kubernetes.pool_definitions:
+  quorate.kubernetes.step:
+    run: _operations/_pools/_pool_definitions_step.py
     server: "{{ __pools_server }}"
     pki_directory: "{{ pools_pki_directory }}"
     pki_passphrase: "{{ pools_pki_passphrase }}"

@@ -14,7 +14,7 @@
   vars:
     __pools_drained: "{{ __pools_batch | select('in', __pools_drains) | list }}"
     __pools_drain_reasons: "{{ __pools_drained | map('extract', __pools_drains) | select | unique | list }}"
-    __pools_drain: "{{ lookup('quorate.kubernetes.drain_settings', __pools_drained, nodes=__pools_read.nodes) }}"
+    __pools_drain: "{{ lookup('quorate.kubernetes.call', '_plan/_run/_drains.py:describe_batches', [__pools_drained], nodes=__pools_read.nodes)[0] }}"
   when: __pools_drained | length > 0
 
 - name: Mark the canary
@@ -60,5 +60,5 @@
     pki_passphrase: "{{ pools_pki_passphrase }}"
     moment: moved
     moved: "{{ __pools_evicted.moved }}"
-    wait_timeout: "{{ lookup('quorate.kubernetes.drain_settings', __pools_batch, nodes=__pools_read.nodes).timeout }}"
+    wait_timeout: "{{ lookup('quorate.kubernetes.call', '_plan/_run/_drains.py:describe_batches', [__pools_batch], nodes=__pools_read.nodes)[0].timeout }}"
   when: __pools_evicted.moved | default([]) | length > 0

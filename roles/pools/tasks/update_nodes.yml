@@ -8,9 +8,11 @@
   register: __pools_read
 
 - name: Note that pods wait for a worker
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     next: [boot a machine with the file that the playbook user_data writes. Your pods stay Pending until a pool has a node.]
     state: noted
+  run_once: true
   when: not cluster_topology.workers and __pools_staying | length <= cluster_topology.masters | length
 
 - name: Give the nodes the labels and taints of their pools
@@ -48,7 +50,7 @@
     server: "{{ __pools_server }}"
     pki_directory: "{{ pools_pki_directory }}"
     pki_passphrase: "{{ pools_pki_passphrase }}"
-    drains: "{{ query('quorate.kubernetes.drain_settings', *__pools_drained_batches, nodes=__pools_read.nodes) }}"
+    drains: "{{ lookup('quorate.kubernetes.call', '_plan/_run/_drains.py:describe_batches', __pools_drained_batches, nodes=__pools_read.nodes) }}"
   when: __pools_drained_batches | length > 0
 
 # The canaries come first.

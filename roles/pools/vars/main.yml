@@ -11,7 +11,8 @@ __pools_approver_runs: >-
   {{ (ansible_facts.host_observation.components['pool-approver'] | default({})).get('unit', {}).get('active') == 'active' }}
 
 __pools_plan: >-
-  {{ __pools_staying | quorate.kubernetes.pool_plan(pools=cluster_topology.pools, revisions=__pools_revisions, batch=pools_batch,
+  {{ __pools_staying
+  | quorate.kubernetes.call('_operations/_pools/_update_plan.py:plan', pools=cluster_topology.pools, revisions=__pools_revisions, batch=pools_batch,
   drains=__pools_drains | length > 0, limits=__workers_limits.wave_limits | default(none),
   tests_canaries=__pools_playbook.tests_canaries, new_canaries=__pools_playbook.upgrades and upgrade_canary | default(false) | bool) }}
 __pools_playbook: "{{ lookup('quorate.kubernetes.plan', 'cluster.playbook') }}"
@@ -24,7 +25,7 @@ __pools_are_postponed: "{{ lookup('quorate.kubernetes.plan', 'postponed.hosts') 
 __pools_checks_wave: "{{ __pools_wave | length > 1 and not ansible_check_mode and not __pools_are_postponed and __pools_plan.drains_in_waves }}"
 __pools_outdated: "{{ __pools_staying | selectattr('rejected_pods', 'defined') | list }}"
 # The reason for each node that is drained.
-__pools_drains: "{{ lookup('quorate.kubernetes.drains_pools', *__pools_outdated) }}"
+__pools_drains: "{{ lookup('quorate.kubernetes.call', '_plan/_run/_drains.py:select_pool_nodes', __pools_outdated) }}"
 __pools_drained_batches: "{{ __pools_plan.batches | map('intersect', __pools_drains | list) | map('sort') | select | list }}"
 
 # A node that misses a stage of a rotation is cut off. So a rotation ignores a limit, and waits for nodes that are not ready.

@@ -5,7 +5,8 @@
   when: reboot_upgrade_packages | bool
 
 - name: Decide whether the host reboots
-  quorate.kubernetes.reboot_plan:
+  quorate.kubernetes.step:
+    run: _plan/_rollout/_reboot_plan_step.py
     all: "{{ reboot_all }}"
     packages: "{{ reboot_upgrade.packages | default([]) }}"
   register: reboot_plan

@@ -11,6 +11,8 @@
   register: __remove_confirmed
 
 - name: Note which API servers lack the bans
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     next: "{{ __remove_confirmed.report }}"
     state: noted
+  run_once: true

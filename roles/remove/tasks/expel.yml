@@ -14,6 +14,8 @@
     msg: "{{ remove_expelled.report }}"
 
 - name: Repeat in the summary what to rotate
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     next: "{{ remove_expelled.report }}"
     state: noted
+  run_once: true

@@ -9,7 +9,8 @@
   when: remove_plan.deleted | length > 0
 
 - name: Note what to change in the inventory
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     next:
       - >-
         {{ __remove_when }}
@@ -18,16 +19,20 @@
         {{ __remove_settle if cluster_topology.etcd_replaced else '' }}
         Otherwise the next run of site {{ __remove_otherwise }}.
     state: noted
+  run_once: true
 
 - name: Note which keys stay valid
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     next: "{{ remove_plan.valid_keys }}"
     state: noted
+  run_once: true
   when: remove_plan.valid_keys | length > 0
 
 # Otherwise runs would leave a new host with the same name alone.
 - name: End the maintenance of the hosts that have left
-  quorate.kubernetes.maintenance_record:
+  quorate.kubernetes.step:
+    run: _plan/_maintenance/_maintenance_record_step.py
     hosts: "{{ __remove_hosts }}"
     state: absent
     # The end of the run stores it.

@@ -2,7 +2,7 @@
 __remove_hosts: "{{ remove_hosts | quorate.kubernetes.as_declared('remove_hosts') | unique }}"
 __remove_members: "{{ remove_members | quorate.kubernetes.as_declared('remove_members') | unique }}"
 
-# The module topology reads the groups leaving and leaving_etcd.
+# The step topology reads the groups leaving and leaving_etcd.
 remove_group: "{{ 'leaving' if inventory_hostname in __remove_hosts else 'leaving_etcd' if inventory_hostname in __remove_members else 'staying' }}"
 
 # An unreachable master gets the bans in a later run.
@@ -30,4 +30,5 @@ __remove_settle: >-
 __remove_remaining_nodes: "{{ remove_nodes.nodes | selectattr('name', 'in', remove_plan.deleted | map(attribute='name') | list) | list }}"
 
 __remove_drain: >-
-  {{ lookup('quorate.kubernetes.drain_settings', remove_plan.drained | map(attribute='name') | list, nodes=remove_nodes.nodes, removes=true) }}
+  {{ lookup('quorate.kubernetes.call', '_plan/_run/_drains.py:describe_batches', [remove_plan.drained | map(attribute='name') | list],
+  nodes=remove_nodes.nodes, removes=true)[0] }}

@@ -1,4 +1,5 @@
 ---
 - name: Back up the CAs, kubeconfigs and records
-  quorate.kubernetes.local_backup:
+  quorate.kubernetes.step:
+    run: _state/_local_backup_step.py
     paths: "{{ reset_control_node_paths | quorate.kubernetes.as_list | select }}"

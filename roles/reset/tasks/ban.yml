@@ -1,6 +1,7 @@
 ---
 - name: Record the bans beside the inventory and in the cluster
-  quorate.kubernetes.cluster_records:
+  quorate.kubernetes.step:
+    run: _state/_records/_cluster_records_step.py
     ban: "{{ __reset_node_names }}"
     nodes: "{{ __reset_read.nodes | default([]) | map(attribute='name') | list }}"
     pki_directory: "{{ reset_pki_directory }}"

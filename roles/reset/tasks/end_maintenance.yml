@@ -1,7 +1,8 @@
 ---
 # Otherwise the next cluster would be built without these hosts.
 - name: Forget which hosts were out for maintenance
-  quorate.kubernetes.maintenance_record:
+  quorate.kubernetes.step:
+    run: _plan/_maintenance/_maintenance_record_step.py
     hosts: "{{ cluster_topology.maintenance | list }}"
     state: absent
     store: false

@@ -36,12 +36,14 @@
       register: __reset_confirmed
 
     - name: Note which API servers lack the bans
-      quorate.kubernetes.summary:
+      quorate.kubernetes.step:
+        run: _report/_summary_step.py
         next: "{{ __reset_confirmed.report }}"
         state: noted
 
 - name: Note that the bans are not confirmed
-  quorate.kubernetes.summary:
+  quorate.kubernetes.step:
+    run: _report/_summary_step.py
     next: ["No API server has confirmed the ban of {{ __reset_node_names | join(', ') }}. Run the playbook site as soon as the masters are back."]
     state: noted
   when: __reset_leaves_masters and not __reset_uses_api

@@ -1,5 +1,6 @@
 ---
 # Otherwise site would take the empty hosts for a disaster.
 - name: Note that the hosts are empty on purpose
-  quorate.kubernetes.build_permit:
+  quorate.kubernetes.step:
+    run: _state/_witness/_build_permit_step.py
   when: __reset_staying | length == 0

@@ -36,7 +36,8 @@
   run_once: true
 
 - name: Check that no master or member stops while another one is out for maintenance
-  quorate.kubernetes.maintenance_check:
+  quorate.kubernetes.step:
+    run: _plan/_maintenance/_maintenance_check_step.py
     stops: "{{ ansible_play_hosts_all }}"
   when: __reset_staying_etcd | length > 0 and not reset_force | bool
   # One answer for all hosts.

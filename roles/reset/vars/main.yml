@@ -41,7 +41,8 @@ __reset_node_names: "{{ __reset_nodes | map('quorate.kubernetes.node_name') | li
 __reset_on_disks: "{{ __reset_nodes | map('extract', hostvars, '__reset_disk') | map(attribute='volumes', default=[]) | list }}"
 __reset_disk_volumes: "{{ dict(__reset_nodes | map('quorate.kubernetes.node_name') | zip(__reset_on_disks)) }}"
 __reset_volumes: >-
-  {{ (__reset_api_volumes if 'volumes' in __reset_read else __reset_disk_volumes) | quorate.kubernetes.volume_lines(ansible_play_hosts) }}
+  {{ (__reset_api_volumes if 'volumes' in __reset_read else __reset_disk_volumes)
+  | quorate.kubernetes.call('_plan/_rollout/_volume_report.py:format_text', ansible_play_hosts) }}
 
 __reset_question: "{{ __reset_question_with_volumes if __reset_volumes else 'To confirm, add -e reset_confirmed=true' }}"
 __reset_question_with_volumes: |-

@@ -1,6 +1,7 @@
 ---
 - name: Choose the member with the newest data
-  quorate.kubernetes.etcd_survivors:
+  quorate.kubernetes.step:
+    run: _operations/_backup/_etcd_survivors_step.py
     members: "{{ __restore_members }}"
     snapshot_directory: "{{ __restore_snapshots }}"
     pki_directory: "{{ __restore_pki_directory }}"

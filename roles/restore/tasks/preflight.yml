@@ -31,7 +31,8 @@
     quiet: true
 
 - name: Check whether a master has the current bans
-  quorate.kubernetes.access_record:
+  quorate.kubernetes.step:
+    run: _state/_records/_access_record_step.py
     state: restored
     path: "{{ __restore_source.snapshot }}"
     pki_directory: "{{ __restore_pki_directory }}"

@@ -1,6 +1,7 @@
 ---
 - name: Check the snapshot against the CAs and keys of the control node
-  quorate.kubernetes.restore_source:
+  quorate.kubernetes.step:
+    run: _operations/_backup/_restore_source_step.py
     snapshot: "{{ __restore_name }}"
     state: "{{ __restore_wanted }}"
     confirmed: "{{ restore_confirmed == cluster_topology.name }}"

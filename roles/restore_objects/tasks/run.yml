@@ -12,7 +12,8 @@
     tasks_from: ask_members
 
 - name: Write the objects of the snapshot as manifests
-  quorate.kubernetes.snapshot_objects:
+  quorate.kubernetes.step:
+    run: _operations/_objects/_snapshot_objects_step.py
     api_server_flags: >-
       {{ hostvars[__restore_objects_master].masters_api_server_flags | default({}) | quorate.kubernetes.as_declared('masters_api_server_flags') }}
     archive_directory: "{{ pki_archive_directory | default(cluster_topology.directory ~ '/snapshots') }}"

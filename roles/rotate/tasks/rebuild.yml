@@ -20,7 +20,8 @@
   register: __rotate_master_keys
 
 - name: Rebuild the directory
-  quorate.kubernetes.rebuilt_pki:
+  quorate.kubernetes.step:
+    run: _operations/_rebuild/_rebuilt_pki_step.py
     lost: "{{ rotate_lost }}"
     pki_directory: "{{ rotate_pki_directory }}"
     passphrase: "{{ rotate_pki_passphrase }}"

@@ -1,6 +1,7 @@
 ---
 - name: Find CAs that no longer work
-  quorate.kubernetes.rotation:
+  quorate.kubernetes.step:
+    run: _state/_pki/_rotation_step.py
     names: "{{ __rotate_chosen }}"
     stage: "{{ __rotate_stage }}"
     accept_downtime: "{{ rotate_accept_downtime }}"
@@ -44,7 +45,8 @@
   when: __rotate_stops_etcd
 
 - name: "Change the files on the control node: {{ __rotate_stage }}"
-  quorate.kubernetes.rotation:
+  quorate.kubernetes.step:
+    run: _state/_pki/_rotation_step.py
     names: "{{ __rotate_chosen }}"
     stage: "{{ __rotate_stage }}"
     accept_downtime: "{{ rotate_accept_downtime }}"

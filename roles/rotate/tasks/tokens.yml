@@ -11,6 +11,6 @@
     pki_directory: "{{ rotate_pki_directory }}"
     pki_passphrase: "{{ rotate_pki_passphrase }}"
     api_server_flags: "{{ __masters_api_server_flags | quorate.kubernetes.merge_settings(masters_api_server_flags) }}"
-  # The module rotation reads the result.
+  # The step rotation reads the result.
   register: rotate_tokens
   when: rotate_stage.next.service_account | default('') == 'drop'

@@ -48,7 +48,8 @@
   register: status_etcd
 
 - name: Report the cluster state
-  quorate.kubernetes.status:
+  quorate.kubernetes.step:
+    run: _report/_status/_status_step.py
     backup_days: "{{ status_backup_days }}"
     backup_directory: "{{ etcd_snapshot_destination | default(cluster_topology.directory ~ '/snapshots') }}"
     begun: "{{ status_found.begun | default(0) }}"

@@ -27,7 +27,7 @@
       If it is still broken, repair it, such as by a run with --limit {{ __upgrade_untested | join(',') }}. Then run the same command again.
       To go on without the test, add --limit 'all:!{{ __upgrade_untested | join(':!') }}'. See docs/upgrades.md#the-canary-fails.
   vars:
-    __upgrade_untested: "{{ query('quorate.kubernetes.untested_canaries', *__upgrade_read.canaries) }}"
+    __upgrade_untested: "{{ lookup('quorate.kubernetes.call', '_plan/_run/_run_plan.py:list_untested_canaries', __upgrade_read.canaries) }}"
     __upgrade_restarting: "{{ lookup('quorate.kubernetes.plan', 'order.restart_nodes.hosts') }}"
   when:
     - __upgrade_untested | length > 0

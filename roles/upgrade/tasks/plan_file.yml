@@ -1,6 +1,7 @@
 ---
 - name: "Handle the plan files: {{ __upgrade_plan_state }}"
-  quorate.kubernetes.plan_file:
+  quorate.kubernetes.step:
+    run: _plan/_run/_plan_file_step.py
     state: "{{ __upgrade_plan_state }}"
     playbook: "{{ lookup('quorate.kubernetes.plan', 'cluster.playbook.name') }}"
     pki_directory: "{{ upgrade_pki_directory }}"

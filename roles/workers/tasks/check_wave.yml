@@ -3,7 +3,8 @@
   ansible.builtin.import_tasks: read_limits.yml
 
 - name: Decide which nodes change together
-  quorate.kubernetes.run_plan:
+  quorate.kubernetes.step:
+    run: _plan/_run/_run_plan_step.py
     part: wave
     hosts: "{{ __workers_wave }}"
   # One plan for all hosts.

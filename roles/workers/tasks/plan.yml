@@ -1,6 +1,6 @@
 ---
 - name: Compare the node with its definition
-  quorate.kubernetes.from_definition:
+  quorate.kubernetes.step:
+    run: _define/_component_plan_step.py
     part: node
-    module: component_plan
   register: workers_plan

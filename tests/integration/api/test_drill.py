@@ -1,4 +1,4 @@
-"""The action drill with a Secret that a real API server has encrypted, real etcd, and rclone."""
+"""The step drill with a Secret that a real API server has encrypted, real etcd, and rclone."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ class Backup:
             "hosts": "localhost",
             "gather_facts": False,
             "vars": variables,
-            "tasks": [{"quorate.kubernetes.drill": task}],
+            "tasks": [{"quorate.kubernetes.step": {"run": "_operations/_drill/_drill_step.py", **task}}],
         }
         (playbook := self.folder / "play.json").write_text(json.dumps([play], default=str))
         environment = {

@@ -12,10 +12,10 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.filter.encryption_resources import encryption_resources
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _tokens
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _encryption_config
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
     _encryption,
     _restore_plan,
@@ -47,7 +47,7 @@ def make_pki(folder):
 def start(folder, authority, store, *controllers):
     """A cluster with the keys of a folder pki, configured as by the role masters."""
     providers = [{"secretbox": {"keys": store.read_encryption_keys()}}, {"identity": {}}]
-    resources = encryption_resources(["secrets"], providers=providers)
+    resources = _encryption_config.list_resources(["secrets"], providers=providers)
     config = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration", "resources": resources}
     (folder / "encryption.json").write_text(json.dumps(config))
     api_flags = [f"--encryption-provider-config={folder}/encryption.json", "--enable-bootstrap-token-auth"]
@@ -89,7 +89,7 @@ def entry_of(cluster, path, name):
 
 
 def prepare(folder, snapshot, **options):
-    """Run the module restore_source, and keep the file that it returns."""
+    """Run the step restore_source, and keep the file that it returns."""
     network = {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]}
     topology = {"directory": str(folder), "remote": {}, "network": network, "pools": {"web": {"token_version": 2}}}
     topology |= {"versions": {"kubernetes": "1.37.1"}, "hosts": {}, "api": {"virtual_address": ""}, "addons": []}
@@ -104,8 +104,18 @@ def prepare(folder, snapshot, **options):
         **options,
     }
     tasks = [
-        {"quorate.kubernetes.restore_source": {**arguments, "state": "checked", "confirmed": True}},
-        {"quorate.kubernetes.restore_source": arguments, "register": "source"},
+        {
+            "quorate.kubernetes.step": {
+                "run": "_operations/_backup/_restore_source_step.py",
+                **arguments,
+                "state": "checked",
+                "confirmed": True,
+            }
+        },
+        {
+            "quorate.kubernetes.step": {"run": "_operations/_backup/_restore_source_step.py", **arguments},
+            "register": "source",
+        },
         {"command": f"cp {{{{ source.path }}}} {folder}/prepared.db"},
         {"copy": {"content": "{{ source.notes | to_json }}", "dest": f"{folder}/notes.json"}},
     ]

@@ -11,7 +11,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _bundle_contents
 from lab import official
 from lab.process import LabError
 from tests.cluster import registry
@@ -27,7 +27,7 @@ DEFINITIONS = b"kind: CustomResourceDefinition\n"
 KEY = "gateway_api/1.6.99/any/standard-install.yaml"
 NEW = {"addons_ingress": True, "cluster_versions": {"gateway_api": "1.6.99", "traefik": "3.7.99"}}
 
-# It stands for the action addons, which needs a cluster.
+# It stands for the step addons, which needs a cluster.
 ACTION = """
 from ansible.plugins.action import ActionBase
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _crd_files

@@ -15,8 +15,11 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts import _plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache, _skopeo
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import (
+    _bundle_contents,
+    _cache,
+    _skopeo,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _control
 from tests.cluster.registry import run_empty_registry
 from tests.cluster.upstream import IMAGES, sha256

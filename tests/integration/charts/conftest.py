@@ -57,9 +57,17 @@ class ControlNode:
             "name": "shop",
             "chart": "{{ row }}",
             "helm": "./helm",
+            "relative_to": str(self.folder),
             "pki_directory": str((self.cluster or self).folder / "pki"),
         }
-        task = {"quorate.kubernetes.helm_release": {**given, "wait_timeout": 120, **arguments}}
+        task = {
+            "quorate.kubernetes.step": {
+                "run": "_operations/_charts/_chart_step.py",
+                **given,
+                "wait_timeout": 120,
+                **arguments,
+            }
+        }
         (self.folder / "play.yml").write_text(
             yaml.safe_dump([{"hosts": "master", "gather_facts": False, "tasks": [task, *then]}])
         )

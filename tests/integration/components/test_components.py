@@ -22,8 +22,15 @@ def test_install_change_and_remove_a_component(host: Host, new_server: Server) -
     )
 
     # Plan the change from the host facts, and in check mode. Neither changes the host.
-    planned = {"name": "Plan", "quorate.kubernetes.component_plan": {"components": [new_server.definition()]}}
-    dry_run = host.play(HOST_FACTS, planned, {**components(new_server.definition()), "check_mode": True, "diff": True})
+    planned = {
+        "name": "Plan",
+        "quorate.kubernetes.step": {"run": "_define/_component_plan_step.py", "part": "node"},
+        "vars": {"cluster_topology": {"run": ""}},
+    }
+    # Only an extra variable replaces the definition of the role.
+    definition = json.dumps({"__workers_definition": {"components": [new_server.definition()]}})
+    check = {**components(new_server.definition()), "check_mode": True, "diff": True}
+    dry_run = host.play(HOST_FACTS, planned, check, options=[f"--extra-vars={definition}"])
     _observed, plan, checked = dry_run.results
     assert [plan["changed"], checked["changed"]] == [False, True]
     assert plan["actions"] == checked["actions"] == {new_server.name: "start"}

@@ -28,7 +28,7 @@ LEFTOVERS = "find /etc/ssl/certs /usr/local/share/ca-certificates -name '*quorat
 
 def trust(*roots: CompanyRoot) -> dict:
     texts = [root.certificate.read_text() for root in roots]
-    arguments = {"cas": "{{ texts | quorate.kubernetes.trusted_cas }}"}
+    arguments = {"cas": "{{ texts | quorate.kubernetes.call('_define/_trust.py:name_files') }}"}
     return {"quorate.kubernetes.trust_store": arguments, "vars": {"texts": texts}}
 
 

@@ -8,7 +8,7 @@ import os
 import pytest
 from ansible.release import __version__ as ansible_version
 
-from ansible_collections.quorate.kubernetes.plugins.filter.distribution_files import distribution_files
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _distribution_files
 from lab import paths, platform
 from lab.podman import Lab
 
@@ -32,7 +32,7 @@ echo admin:lab-password | chpasswd
 echo 'admin ALL=(ALL) ALL' > /etc/sudoers.d/admin
 """
 HAPROXY = "haproxy -db -f /srv/haproxy.cfg"
-FILES = distribution_files(["node", "own_network"])
+FILES = _distribution_files.list_files(["node", "own_network"])
 
 
 def define_unit(command):

@@ -5,9 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.quorate.kubernetes.plugins.action.etcd_bootstrap import BOOTSTRAP_FILE, decide_for_hosts
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _observe as _etcd_observe
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd._bootstrap_plan import BootstrapDecision
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd._etcd_bootstrap_step import (
+    BOOTSTRAP_FILE,
+    decide_for_hosts,
+)
 
 from .harness import Cluster, Host, wait_until
 from .test_member import VOTERS, add_learner, join, remove_member

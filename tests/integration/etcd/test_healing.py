@@ -15,7 +15,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _disk_space
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _snapshot_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._etcd import _healing_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._heal import _healing_plan
 
 from .harness import NEWER, OLDER, Cluster, Host, binaries, wait_until
 

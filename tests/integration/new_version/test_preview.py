@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _kube_version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _kube_version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upstream import _apis, _schema
 from lab import helm, paths
 from tests.cluster.secrets import TEST_SECRET

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action import certificates
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pki import _apply, _model
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _certificates_action
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _authority,
     _authority_apply,
@@ -77,7 +77,7 @@ def test_vault_signs_the_request_of_a_host(
 ) -> None:
     certificate = _model.parse_certificate({"path": str(tmp_path / "host.crt"), **entry})
     request = _apply.create_request(certificate, rekey=True)
-    chain = certificates._sign(open_store(company), certificate, dataclasses.asdict(request))["content"]
+    chain = _certificates_action._sign(open_store(company), certificate, dataclasses.asdict(request))["content"]
     company.verify(chain, *options)
     assert openssl("x509", "-noout", "-pubkey", text=chain) == openssl(
         "pkey", "-pubout", "-in", f"{certificate.key}.new"

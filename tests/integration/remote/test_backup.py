@@ -5,17 +5,15 @@ from __future__ import annotations
 import calendar
 import shutil
 import time
-from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action import remote_snapshot
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _archive
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._snapshot_keys import SnapshotKeys
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _snapshots
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _remote_snapshot_step, _snapshots
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._client import BackupStorage
-from tests import snapshots, stored_snapshots
+from tests import snapshots, stored_snapshots, tasks
 from tests.bench.played.cluster import Cluster
 
 KEYS = SnapshotKeys("20250101T000000Z", "a" * 64, "b" * 64)
@@ -88,10 +86,9 @@ def test_passphrase_changes_from_an_empty_directory(tmp_path):
 def test_storage_keeps_the_snapshots_of_a_former_cluster(tmp_path):
     store = _snapshots.SnapshotStore(BackupStorage(str(tmp_path / "store"), {}), [KEYS])
     (tmp_path / "store").mkdir()
-    action = SimpleNamespace(_task=SimpleNamespace(check_mode=False))
     built_at = {"20260101": "20251201", "20260202": "20260201", "20260203": "20260201"}
     for saved, built in built_at.items():
         namespace = snapshots.created(calendar.timegm(time.strptime(built, "%Y%m%d")))
         path = snapshots.write(tmp_path / f"{saved}T000000Z.db", {"/registry/namespaces/kube-system": namespace})
-        remote_snapshot.ActionModule._send(action, store, path, keep=1)
+        _remote_snapshot_step._send(tasks.create_task(), store, path, keep=1)
     assert [snapshot.base_name[:8] for snapshot in store.list_snapshots()] == ["20260101", "20260203"]

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action import etcd_survivors
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _backups, _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
+    _backups,
+    _etcd_survivors_step,
+    _snapshot,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client
 from tests import snapshots
 
@@ -43,10 +46,11 @@ def test_recovery_compares_the_survivors_with_the_newest_upload(tmp_path, monkey
         (storage / name).parent.mkdir(parents=True)
         snapshots.write(storage / name, {"/a": b"1"}, first_revision=revision)
     remote = {"path": str(storage), "snapshot": OLDER, "uploads": {"m1": LOCAL}}
-    arguments = {"remote_settings": {}, "pki_directory": str(tmp_path / "pki"), "pki_passphrase": ""}
-    backups, _notes = etcd_survivors._read_backups(str(tmp_path / "local"), {"remote": remote}, arguments)
+    settings = {"remote_settings": {}, "pki_directory": str(tmp_path / "pki"), "pki_passphrase": ""}
+    arguments = _etcd_survivors_step.Arguments(state="chosen", **settings)
+    backups, _notes = _etcd_survivors_step._read_backups(str(tmp_path / "local"), {"remote": remote}, arguments)
     assert {backup.name: backup.revision for backup in backups} == {f"snapshots/{OLDER}": 5, upload: 9}
 
     missing = {**remote, "uploads": {"m2": LOCAL}}
-    backups, notes = etcd_survivors._read_backups(str(tmp_path / "local"), {"remote": missing}, arguments)
+    backups, notes = _etcd_survivors_step._read_backups(str(tmp_path / "local"), {"remote": missing}, arguments)
     assert ([backup.revision for backup in backups], "not compared" in notes[0]) == ([5], True)

@@ -176,7 +176,9 @@ def test_remote_that_has_lost_an_archive_gets_it_again_only_on_request(store, an
 
 
 def snapshot_task(store, *options, prefix=(), **arguments):
-    task = {"quorate.kubernetes.remote_snapshot": {"remote": str(store), **arguments}}
+    task = {
+        "quorate.kubernetes.step": {"run": "_state/_remote/_remote_snapshot_step.py", "remote": str(store), **arguments}
+    }
     (play := store.with_name("play.yml")).write_text(
         json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": [task]}])
     )

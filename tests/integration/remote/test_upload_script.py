@@ -13,7 +13,6 @@ import urllib.parse
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.filter.upload_config import upload_config
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki._snapshot_keys import SnapshotKeys
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _snapshots, _uploads
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote._client import BackupStorage
@@ -98,7 +97,7 @@ def upload(server, team, tmp_path, monkeypatch):
     def run(snapshot, *, endpoint, proxy=None, key=KEYS.members, content=b"data"):
         (tmp_path / snapshot).write_bytes(content)
         os.utime(tmp_path / snapshot, (1000, 1000))
-        text = upload_config(
+        text = _uploads.render_config(
             {**access, "endpoint": endpoint}, path=PATH, member=tmp_path.name, key=key, keep=1, proxy=proxy
         )
         script.upload(str(tmp_path), json.loads(text.partition("\n")[2]))

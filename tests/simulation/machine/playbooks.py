@@ -12,25 +12,33 @@ import os
 import time
 from pathlib import Path
 
-from ansible_collections.quorate.kubernetes.plugins.action import (
-    authorities,
-    backup_check,
-    cluster_records,
-    passphrases,
-    pki_archive,
-    remote_snapshot,
-    remote_state,
-    restore_source,
-    rotation,
-)
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pool_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _snapshot
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
+    _backup_check_step,
+    _restore_source_step,
+    _snapshot,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion, _tokens
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _inventory_records
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
+    _authorities_action,
+    _authority,
+    _passphrases_step,
+    _pki_archive_step,
+    _pool_secrets,
+    _rotation_step,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
+    _cluster_records_step,
+    _files,
+    _inventory_records,
+)
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import (
+    _remote_snapshot_step,
+    _remote_state_step,
+)
 from tests import snapshots
 from tests.bench.played.machine import KEY
 from tests.simulation.machine.model import ApiServer, Etcd, Host, Identity
@@ -88,13 +96,13 @@ def rotate(run: Run) -> None:
             registered = run.variables["hostvars"][run.inventory.masters[0]]
             registered["rotate_encryption"] = {"keys": [run.cluster.etcd.key_name]}
             registered["rotate_tokens"] = {"secrets": []}
-        run.call(rotation, stage=stage, **options)
+        run.call(_rotation_step, stage=stage, **options)
         _prepare(run)
         _apply(run)
         run.observe()
         if stage == run.step.value("rotate_until"):
             break
-    run.call(rotation, stage="end", **options)
+    run.call(_rotation_step, stage="end", **options)
     _save_backup(run)
     _unlock(run)
 
@@ -102,14 +110,14 @@ def rotate(run: Run) -> None:
 def rotate_passphrases(run: Run) -> None:
     run.begin("use")
     run.call(
-        passphrases,
+        _passphrases_step,
         pki_directory=run.checkout.pki_directory,
         archive_directory=run.checkout.snapshot_directory,
         passphrase=run.passphrase,
         former_passphrases=run.former_passphrases,
         allow_workspace=True,
     )
-    run.call(cluster_records)
+    run.call(_cluster_records_step)
     _unlock(run)
 
 
@@ -123,7 +131,7 @@ def remove(run: Run) -> None:
     if name not in run.topology["expelled"]:
         ban = _expulsion.create_expulsion(name, now=time.time())
         _inventory_records.add_expulsions([ban], directory=run.checkout.directory)
-    run.call(cluster_records)
+    run.call(_cluster_records_step)
     _prepare(run)
     _apply(run)
     run.cluster.nodes.discard(name)
@@ -145,13 +153,15 @@ def restore(run: Run) -> None:
         "confirmed": True,
     }
     # Ansible would have deleted it after the last run.
-    Path(cluster.directory, restore_source.RESULT_FILE).unlink(missing_ok=True)
-    snapshot = run.call(restore_source, snapshot=choices[run.step.value("restore_snapshot")], **options)["snapshot"]
+    Path(cluster.directory, _restore_source_step.RESULT_FILE).unlink(missing_ok=True)
+    snapshot = run.call(_restore_source_step, snapshot=choices[run.step.value("restore_snapshot")], **options)[
+        "snapshot"
+    ]
     _require_reachable_hosts(run)
     if len(run.masters) < cluster.setup.masters:
         raise Unhealthy("The model cannot change the members of etcd.")
     _prepare(run)
-    prepared = run.call(restore_source, snapshot=snapshot, state="prepared", **options)["path"]
+    prepared = run.call(_restore_source_step, snapshot=snapshot, state="prepared", **options)["path"]
 
     for master in run.masters:
         cluster.change_host(master, api_server=None)
@@ -196,7 +206,7 @@ def _require_healthy_cluster(run: Run) -> None:
 def _prepare(run: Run) -> None:
     """Follow stages/prepare.yml: check the CAs, send the keys, store the records, and install certificates."""
     run.call(
-        authorities,
+        _authorities_action,
         pki_directory=run.checkout.pki_directory,
         hosts=run.topology["in_use"],
         days=CA_DAYS,
@@ -204,7 +214,7 @@ def _prepare(run: Run) -> None:
         restores=run.step.verb == "restore",
     )
     _send_state(run, required="pki")
-    run.call(cluster_records)
+    run.call(_cluster_records_step)
     store = run.open_pki()
     bundles = {ca: store.read_trusted(ca) for ca in CAS}
     issued: dict[str, str] = {}
@@ -291,16 +301,18 @@ def _save_backup(run: Run) -> None:
     stamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime(cluster.time))
     snapshot = Path(run.checkout.snapshot_directory, f"{stamp}.db")
     options = {"pki_directory": run.checkout.pki_directory, "passphrase": run.passphrase}
-    archive = run.call(pki_archive, path=f"{snapshot.parent}/{stamp}.pki.vault", keep=1, confirmed_only=True, **options)
+    archive = run.call(
+        _pki_archive_step, path=f"{snapshot.parent}/{stamp}.pki.vault", keep=1, confirmed_only=True, **options
+    )
     snapshot.parent.mkdir(exist_ok=True)
     snapshots.write(snapshot, _encode_values(cluster.etcd))
     cluster.snapshots[snapshot.name] = cluster.etcd
     cluster.count_change("m1")
     _send_state(run, required="all")
-    check = run.call(backup_check, archive=archive.get("path"), snapshot=str(snapshot), **options)
+    check = run.call(_backup_check_step, archive=archive.get("path"), snapshot=str(snapshot), **options)
     if cluster.setup.remote and check["fits"]:
         run.call(
-            remote_snapshot,
+            _remote_snapshot_step,
             remote=cluster.storage.path,
             path=str(snapshot),
             pki_directory=run.checkout.pki_directory,
@@ -308,7 +320,7 @@ def _save_backup(run: Run) -> None:
         )
     if check["backup"] == "whole":
         cluster.good_backups.add(snapshot.name)
-    run.call(cluster_records, backup=check["backup"])
+    run.call(_cluster_records_step, backup=check["backup"])
     if check["problem"]:
         raise Refused(check["problem"])
 
@@ -335,12 +347,14 @@ def _encode_values(etcd: Etcd) -> dict[str, bytes]:
 
 def _send_state(run: Run, *, required: str) -> None:
     if run.cluster.setup.remote:
-        run.call(remote_state, pki_directory=run.checkout.pki_directory, passphrase=run.passphrase, required=required)
+        run.call(
+            _remote_state_step, pki_directory=run.checkout.pki_directory, passphrase=run.passphrase, required=required
+        )
 
 
 def _unlock(run: Run) -> None:
     """Follow stages/unlock.yml."""
     if run.cluster.setup.remote:
-        run.call(cluster_records)
+        run.call(_cluster_records_step)
         _send_state(run, required="all")
-    run.call(cluster_records)
+    run.call(_cluster_records_step)

@@ -1,4 +1,4 @@
-"""One run without Ansible: calls the real action plugins, and gives them the topology and the answers of the hosts."""
+"""One run without Ansible: calls the real steps, and gives them the topology and the answers of the hosts."""
 
 from __future__ import annotations
 
@@ -6,16 +6,21 @@ import hashlib
 import time
 from pathlib import Path
 from types import SimpleNamespace
+from unittest import mock
 
-from ansible_collections.quorate.kubernetes.plugins.action import cluster_lock, witness
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim, _cluster_lock_step
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _inventory_records, _memory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _remote_state, _state
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _host_report, _pki_summary
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import (
+    _host_report,
+    _pki_summary,
+    _witness_action,
+)
+from tests import tasks
 from tests.simulation.machine.model import Cluster, Host, format_passphrase
 from tests.simulation.steps import WRITE, Step
 
@@ -81,14 +86,14 @@ class Run:
     def open_pki(self) -> _authority.AuthorityStore:
         return _authority.AuthorityStore(self.checkout.pki_directory)
 
-    def call(self, plugin, **arguments) -> dict:
-        """Run an action plugin as a task. Raise Refused if it fails."""
-        action = _create_action(plugin, arguments)
-        if plugin is witness:
-            action._fetch_report = self._build_report
+    def call(self, step, **arguments) -> dict:
+        """Run a step, or the function of an action, as a task. Raise Refused if it fails."""
+        task = tasks.create_task(self.variables)
+        task.arguments = arguments
         try:
-            result = action.perform(self.variables)
-        except action.ERRORS as error:
+            is_step = step.__name__.endswith("_step")
+            result = tasks.call_step(step, task, **arguments) if is_step else step.run(task)
+        except getattr(step, "ERRORS", ()) as error:
             raise Refused(str(error)) from error
         if result.get("failed"):
             raise Refused(result["msg"])
@@ -107,8 +112,9 @@ class Run:
         all_nodes = self.step.verb in ("rotate_ca", "rotate_all")
         options = {"again": again, "older_keys": self.wants_older_keys, "all_nodes": all_nodes}
         for name in self.plan.cluster.witnesses:
-            if self.call(witness, host=name, purpose=purpose, **options)["enough"]:
-                return
+            with mock.patch.object(_witness_action, "_fetch_report", self._build_report):
+                if self.call(_witness_action, host=name, purpose=purpose, **options)["enough"]:
+                    return
 
     def observe(self) -> None:
         for host in self.hosts:
@@ -142,7 +148,7 @@ class Run:
         }
 
     def _read_checkout(self) -> None:
-        """Do what the action topology does with the backup storage, the bans and pki."""
+        """Do what the step topology does with the backup storage, the bans and pki."""
         if self.cluster.setup.remote:
             self.topology["remote"] = self._fetch()
         bans = _expulsion.select_unexpired(_inventory_records.read_expulsions(self.checkout.directory), now=time.time())
@@ -176,18 +182,19 @@ class Run:
 
     def _claim_hosts(self) -> None:
         """Take in the records of the masters. A run on workers stops at the first master that has them."""
-        action = _create_action(cluster_lock, {})
+        task = tasks.create_task(self.variables)
         for name in self.inventory.masters:
             host = self.cluster.hosts[name]
             if not host.is_up:
                 self.memory.silent[name] = "it is unreachable"
                 continue
             self.lock.claimed.append(host)
-            action._update_records(_claim.Answer(records=host.records), {"host": name, "update": True}, self.variables)
+            arguments = _cluster_lock_step.Arguments(state="claimed", host=name, update=True)
+            _cluster_lock_step._update_records(task, _claim.Answer(records=host.records), arguments)
             if not self.masters and name in self.memory.with_records:
                 return
 
-    def _build_report(self, _topology, arguments: dict, _variables) -> _host_report.HostReport:
+    def _build_report(self, _task, _topology, arguments: dict) -> _host_report.HostReport:
         """Answer for the module witness on a host."""
         host = self.cluster.hosts[arguments["host"]]
         if not host.is_up:
@@ -218,12 +225,3 @@ class Run:
             if arguments["all_nodes"]:
                 fields["nodes"] = sorted(self.cluster.nodes) if self.cluster.has_quorum else None
         return _host_report.HostReport(host.name, components=components, trusted=trusted, pools=pools, **fields)
-
-
-def _create_action(plugin, arguments: dict):
-    """Create an action with the few attributes that it needs of Ansible."""
-    action = object.__new__(plugin.ActionModule)
-    action._task = SimpleNamespace(args=arguments, check_mode=False)
-    action._display = SimpleNamespace(display=lambda _message: None, warning=lambda _message: None)
-    action.notes = SimpleNamespace(add=lambda **_change: None)
-    return action

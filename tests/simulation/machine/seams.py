@@ -13,8 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _arguments, _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption
@@ -113,6 +112,7 @@ class Seams:
         hash_parts = _cache(_state_plan.hash_parts, key=by_files)
         monkeypatch.setattr(_state_plan, "hash_parts", lambda files: dict(hash_parts(files)))
         read_bundle = functools.cache(_x509.read_bundle)
+        monkeypatch.setattr(_arguments, "build_specification", functools.cache(_arguments.build_specification))
         monkeypatch.setattr(_x509, "read_bundle", lambda pem: list(read_bundle(pem)))
         monkeypatch.setattr(_x509, "fingerprint", _cache(_x509.fingerprint, key=id))
         monkeypatch.setattr(
@@ -153,11 +153,11 @@ class Seams:
         self._cluster.count_change(WRITE)
 
 
-def _add_defaults(action, specification: dict) -> dict:
-    unknown = action._task.args.keys() - specification.keys()
-    assert not unknown, f"{type(action).__module__} has no options {unknown}"
+def _add_defaults(arguments: dict, specification: dict) -> dict:
+    unknown = arguments.keys() - specification.keys()
+    assert not unknown, f"There are no options {unknown}"
     defaults = {name: option.get("default") for name, option in specification.items()}
-    return {**defaults, **action._task.args}
+    return {**defaults, **arguments}
 
 
 def _cache(function: Callable, *, key: Callable) -> Callable:

@@ -122,9 +122,9 @@ def test_each_key_file_that_the_code_names_is_in_the_table() -> None:
 def test_each_place_that_creates_keys_has_its_rows() -> None:
     """If a new file creates keys, add them to the table, and the file to this list."""
     rows = {
-        "plugins/action/expelled_nodes.py": "A task's API client",
-        "plugins/action/kubeconfig.py": "Administrator, break-glass and users",
-        "plugins/action/snapshot_objects.py": "Temporary API server, which no cluster trusts",
+        "plugins/plugin_utils/_state/_expulsion/_expelled_nodes_action.py": "A task's API client",
+        "plugins/plugin_utils/_state/_pki/_kubeconfig_action.py": "Administrator, break-glass and users",
+        "plugins/plugin_utils/_operations/_objects/_snapshot_objects_step.py": "Temporary API server, which no cluster trusts",
         "plugins/module_utils/_pki/_apply.py": "Node components",
         "plugins/module_utils/_pools/_credentials.py": "Pool node",
         "plugins/plugin_utils/_action/_api.py": "A task's API client",

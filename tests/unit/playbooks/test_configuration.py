@@ -43,20 +43,15 @@ EMPTY_HOST: dict[str, Any] = {
     "run": "fixed",
 }
 
-RECORDING_ACTION = """
-import dataclasses, json, os
-from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _component_definitions
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _templates
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._plain import to_plain
+RECORDING_STEP = """
+import json, os
 
 
-class ActionModule(ActionBase):
-    def run(self, tmp=None, task_vars=None):
-        _entries, parsed = _component_definitions.parse(to_plain(self._task.args["components"]), _templates.Templates(self, task_vars))
-        with open(os.environ["RECORD"], "a") as file:
-            file.write(json.dumps([dataclasses.asdict(one) for one in parsed], default=str) + "\\n")
-        return {"actions": {}, "also": {}}
+def compare(task, part, *, notes):
+    _entries, parsed = _component_definitions.parse(part["components"], _templates.Templates(task, task.variables))
+    with open(os.environ["RECORD"], "a") as file:
+        file.write(json.dumps([dataclasses.asdict(one) for one in parsed], default=str) + "\\n")
+    return {"actions": {}, "also": {}}
 """
 
 
@@ -78,7 +73,8 @@ def test_injected_facts_and_private_role_variables_change_no_component(tmp_path:
     collection = tmp_path / "ansible_collections/quorate/kubernetes"
     for name in ("meta", "plugins", "roles"):
         shutil.copytree(ROOT / name, collection / name)
-    (collection / "plugins/action/component_plan.py").write_text(RECORDING_ACTION, encoding="utf-8")
+    with (collection / "plugins/plugin_utils/_define/_component_plan_step.py").open("a", encoding="utf-8") as step:
+        step.write(RECORDING_STEP)
     host = {"hosts": {"m1": {"ansible_host": "192.0.2.11", "ansible_connection": "local", "node_metrics": True}}}
     (tmp_path / "hosts.json").write_text(json.dumps({"masters": host, "workers": host}), encoding="utf-8")
     steps = [("cluster", "check"), ("pki", "authorities"), ("etcd", "plan"), ("masters", "plan"), ("workers", "plan")]

@@ -26,7 +26,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import 
 
 
 class ActionModule(_base.Action):
-    def perform(self, task_vars):
+    def perform(self):
         with open(os.environ["APPLIED"], "w") as applied:
             json.dump(self._task.args.get("objects", []), applied)
         return {"changed": True}

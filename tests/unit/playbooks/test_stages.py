@@ -18,6 +18,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._format
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._rollout import _rollout_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _decide, _model, _run_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _authority_apply
+from tests import tasks
 
 ROOT = Path(__file__).resolve().parents[3]
 HOSTS = ("m1", "m2", "m3")
@@ -44,11 +45,11 @@ class Connection(ActionBase):
 
 
 class ActionModule(_host_action.HostAction, Connection):
-    def _use_pipelining(self):
+    def use_pipelining(self):
         pass
 
-    def perform(self, task_vars):
-        return self._execute_module(task_vars=task_vars)
+    def perform(self):
+        return self._execute_module(task_vars=self.variables)
 """
 KEEPS_THE_PLAN = """
 from ansible.plugins.action import ActionBase
@@ -89,30 +90,16 @@ ROLE_VARIABLES: Mapping[str, Any] = {
 }
 
 
-def _linked(source: Path, folder: Path, *, skip: tuple[str, ...] = ()) -> Path:
-    folder.mkdir(parents=True)
-    for entry in source.iterdir():
-        if entry.name not in skip and not entry.name.startswith((".", "__")):
-            (folder / entry.name).symlink_to(entry)
-    return folder
-
-
 Play = Callable[..., tuple[int, str, list[str]]]
 
 
 @pytest.fixture
 def play(tmp_path: Path) -> Play:
     """Run a stage in which one call loses the connection. Returns the exit code, the output and all calls."""
-    collection = _linked(ROOT, tmp_path / "ansible_collections/quorate/kubernetes", skip=("plugins",))
-    _linked(ROOT / "plugins", collection / "plugins", skip=("action",))
-    actions = _linked(
-        ROOT / "plugins/action",
-        collection / "plugins/action",
-        skip=tuple(f"{name}.py" for name in (*REPLACED, "run_plan")),
+    actions = {**dict.fromkeys(REPLACED, FAKE_ACTION), "keep_plan": KEEPS_THE_PLAN}
+    collection = tasks.link_collection(
+        tmp_path, replaced={f"plugins/action/{name}.py": text for name, text in actions.items()}
     )
-    (actions / "run_plan.py").write_text(KEEPS_THE_PLAN, encoding="utf-8")
-    for name in REPLACED:
-        (actions / f"{name}.py").write_text(FAKE_ACTION, encoding="utf-8")
     unit = {"unit": {"active": "active"}}
     facts = {
         "host_observation": {
@@ -133,7 +120,7 @@ def play(tmp_path: Path) -> Play:
         begin = {
             "hosts": "all",
             "gather_facts": False,
-            "tasks": [observed, {"quorate.kubernetes.run_plan": {}, "run_once": True}],
+            "tasks": [observed, {"quorate.kubernetes.keep_plan": {}, "run_once": True}],
         }
         stage = yaml.safe_load(plays) or [{"import_playbook": str(collection / "playbooks/stages/control_plane.yml")}]
         (tmp_path / "run.yml").write_text(yaml.safe_dump([begin, *stage]), encoding="utf-8")

@@ -16,7 +16,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status._observe import PROBES
-from tests import observations
+from tests import observations, tasks
 from tests.bench.played.cluster import Cluster
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -95,19 +95,10 @@ class Status:
         (self.inventory / "snapshots").mkdir(parents=True)
         (self.inventory / "snapshots/20260101T000000Z.db").touch()
         (self.inventory / "snapshots/20260101T000000Z.pki.vault").touch()
-        collection = folder / "ansible_collections/quorate/kubernetes"
+        collection = tasks.link_collection(
+            folder, replaced={f"plugins/action/{name}": FAKE_ACTION for name in REPLACED}
+        )
         self._actions = collection / "plugins/action"
-        self._actions.mkdir(parents=True)
-        for source, target, skipped in (
-            (ROOT, collection, ("plugins",)),
-            (ROOT / "plugins", collection / "plugins", ("action",)),
-            (ROOT / "plugins/action", self._actions, REPLACED),
-        ):
-            for entry in source.iterdir():
-                if entry.name not in skipped and not entry.name.startswith((".", "__")):
-                    (target / entry.name).symlink_to(entry)
-        for name in REPLACED:
-            (self._actions / name).write_text(FAKE_ACTION, encoding="utf-8")
         addresses = {name: f"192.0.2.{number}" for number, name in enumerate((*MASTERS, *WORKERS), 1)}
         groups = {"masters": MASTERS, "workers": WORKERS}
         hosts = {

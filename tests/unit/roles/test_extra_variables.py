@@ -10,9 +10,9 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._vari
 )
 
 EXPRESSION = re.compile(r"\{\{.*?\}\}(?!\})|\{%.*?%\}", re.DOTALL)
-# The last two call as_declared themselves.
-PARSERS = "as_list|as_mapping|as_declared|trusted_cas|trust_inputs"
-PARSED = re.compile(rf"( \| default\(.*?\))? \| quorate\.kubernetes\.({PARSERS})| and | is not none")
+# The functions of _trust.py read the text themselves.
+PARSERS = r"as_list|as_mapping|as_declared|call\('_define/_trust\.py:"
+PARSED = re.compile(rf"( \| default\(.*?\))?\s+\| quorate\.kubernetes\.({PARSERS})| and | is not none")
 MERGED = re.compile(r"merge_settings\([^()]*$")
 
 

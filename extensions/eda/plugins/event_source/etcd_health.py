@@ -70,7 +70,7 @@ import os
 from pathlib import Path
 from typing import Any
 
-# The file that the action plugin etcd_healing writes next to the inventory.
+# The file that the step heal writes next to the inventory.
 STATE_FILE = ".quorate-watch.json"
 
 # Decisions that the playbook heal has to carry out. A check only reports them.

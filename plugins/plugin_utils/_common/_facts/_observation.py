@@ -87,7 +87,7 @@ def find_problem(result: Mapping[str, Any]) -> str:
 
 
 def get_run_id(task_vars: Mapping[str, Any]) -> str:
-    """Return the ID of this run, which the module topology has created."""
+    """Return the ID of this run, which the step topology has created."""
     topology = _cluster_topology.find_topology(task_vars)
     return str(topology.get("run", "")) if topology else ""
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ..._common._formats import _container_runtime
+from ..._settings._programs import _container_runtime
 
 MAX_REASON_LENGTH = 400
 

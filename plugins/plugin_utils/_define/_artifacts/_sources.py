@@ -16,11 +16,11 @@ from typing import Any
 from ....module_utils._artifacts import _plan
 from ....module_utils._artifacts._download import is_image, redact_url
 from ....module_utils._artifacts._plan import Artifact, ArtifactError, PinnedArtifact
-from ..._common._formats._bundle_contents import ARTIFACTS
 from ..._common._run_files import _vaulted
 from ..._state._records import _pins
 from ..._state._records._pins import DownloadOrigin, Pin, Pins
 from . import _completeness
+from ._bundle_contents import ARTIFACTS
 from ._cache import ArtifactCache, ChecksumFile
 from ._run_memory import RequestCache
 from ._unpacked_bundle import UnpackedBundle

@@ -10,7 +10,7 @@ import os
 
 from ....module_utils._artifacts._plan import ArtifactError
 from ..._common import _local
-from ..._common._formats import _bundle_contents
+from . import _bundle_contents
 
 
 class UnpackedBundle:

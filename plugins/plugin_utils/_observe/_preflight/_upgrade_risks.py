@@ -16,9 +16,9 @@ from typing import Any
 
 from ....module_utils._problem import ERROR, WARNING, Finding, show, show_hosts, to_one_line
 from ....module_utils._version import Version
-from ..._common._formats import _kube_version
 from ..._settings._programs._schema_checks import DroppedSetting
 from ..._settings._upstream import _apis
+from . import _kube_version
 
 MAX_SHOWN = 30
 """For each check and severity, unless the user asks for all."""
@@ -34,7 +34,7 @@ class UpgradeFacts:
         target: the new version of Kubernetes.
         risks: the result of the module upgrade_info.
         settings: those that it has dropped, of the hosts and pools that get a new minor version.
-        addons: the result of the module addons; empty if it did not run.
+        addons: the result of the step addons; empty if it did not run.
         audit_logs: the result of the module audit_log_info on each master.
         blocked_pods: as the module cluster_info returns them.
         strict_nodes: the Nodes on which a pod that prevents the drain is sure to stop this run.

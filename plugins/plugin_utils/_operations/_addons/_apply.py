@@ -1,16 +1,14 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: changes the add-ons of a cluster, through the actions manifests, helm_release and
-addon_records.
-"""
+"""Private to quorate.kubernetes: changes the add-ons of a cluster, with the modules manifests and addon_records, and the step chart."""
 
 from __future__ import annotations
 
 import dataclasses
 import functools
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ....module_utils._addons import _model
 from ....module_utils._host_observation import Addons
@@ -19,10 +17,14 @@ from ....module_utils._kubernetes._manifests_plan import ObjectIdentity, identif
 from ....module_utils._problem import show_name
 from ..._action import _base
 from ..._common._facts import _cluster_topology, _observation
+from ..._common._plain import to_plain
 from ..._common._run_files import _journal
 from ..._settings._addon_table import Addon
 from ..._settings._manifests._model import Manifest
 from . import _plan, _wanted
+
+if TYPE_CHECKING:
+    from .._charts._chart_step import Depth, State
 
 JOURNAL_KIND = "add-on"
 """The kind of the journal entries for changed records."""
@@ -47,7 +49,7 @@ class AddonInstaller:
         self._action = action
         self._task_vars = task_vars
         self._variables = variables
-        self._check_mode = bool(action._task.check_mode)
+        self._check_mode = action.check_mode
         self._may_have_new_kinds = False
         self._may_have_new_namespaces = False
         self._has_removed = False
@@ -66,7 +68,7 @@ class AddonInstaller:
             self._uninstall(removal, stop_after="checks")
         for addon in addons:
             if addon.chart:
-                self._run_helm_release(addon, stop_after="checks")
+                self._run_chart_step(addon, stop_after="checks")
 
     def inspect(self) -> dict[str, Any]:
         """Return what the add-ons need of Kubernetes. L(fetch) decides whether a chart that fails stops the run."""
@@ -81,7 +83,7 @@ class AddonInstaller:
             if not addon.chart:
                 continue
             try:
-                kube_versions.update(self._run_helm_release(addon, stop_after="comparison").get("kube_versions", {}))
+                kube_versions.update(self._run_chart_step(addon, stop_after="comparison").get("kube_versions", {}))
             except _base.Refused as error:
                 unread.append(str(error))
         types = [{"api_version": version, "kind": kind, "places": found} for (version, kind), found in places.items()]
@@ -94,7 +96,7 @@ class AddonInstaller:
             check = _pod_security.PodSecurityCheck(None, levels=self._levels, managers={}, namespace="default")
             warning = check.explain_refusals(objects) or check.explain_operator(objects)
             if warning:
-                self._action._display.warning(f"{warning}.")
+                self._action.display.warning(f"{warning}.")
 
     def write_records(self, records: Mapping[str, _model.AddonRecord]) -> None:
         if records and not self._check_mode:
@@ -203,37 +205,41 @@ class AddonInstaller:
         return changed or record in self._changed_objects
 
     def _install_chart(self, addon: Addon) -> bool:
-        changed = bool(self._run_helm_release(addon, stop_after="change").get("changed"))
+        changed = bool(self._run_chart_step(addon, stop_after="change").get("changed"))
         # Helm deletes an object that has left the chart, also if an earlier add-on has just taken it over.
         if changed and not self._check_mode:
             for record, objects in self._changed_objects.items():
                 self.apply(objects, record=record)
         return changed
 
-    def _uninstall(self, removal: _plan.AddonRemoval, *, stop_after: str) -> None:
+    def _uninstall(self, removal: _plan.AddonRemoval, *, stop_after: Depth) -> None:
         for release in removal.releases:
             namespace, _slash, name = release.partition("/")
             addon = Addon(removal.name, chart={"namespace": namespace, "release": name})
-            self._run_helm_release(addon, state="absent", stop_after=stop_after)
+            self._run_chart_step(addon, state="absent", stop_after=stop_after)
 
-    def _run_helm_release(self, addon: Addon, *, stop_after: str, state: str = "present") -> dict[str, Any]:
-        arguments = {
-            "name": addon.name,
-            "chart": dict(addon.chart),
-            "state": state,
-            "stop_after": stop_after,
-            "wait": addon.wait,
-            "relative_to": self._variables.directory,
-            "helm": self._variables["addons_helm"],
-            "after_changes": self._may_lack_kinds(),
-            "after_removals": self._has_removed,
-            "extend_timeout": not addon.timeout,
+    def _run_chart_step(self, addon: Addon, *, stop_after: Depth, state: State = "present") -> dict[str, Any]:
+        # A run without charts should not pay for loading this code.
+        from .._charts import _chart_step
+
+        arguments = _chart_step.Arguments(
+            name=addon.name,
+            chart=to_plain(addon.chart),
+            state=state,
+            stop_after=stop_after,
+            wait=addon.wait,
+            relative_to=self._variables.directory,
+            helm=self._variables["addons_helm"],
+            after_changes=self._may_lack_kinds(),
+            after_removals=self._has_removed,
+            extend_timeout=not addon.timeout,
+            reducible=self._variables.read_confirmed(),
+            defined=self._defined_crds,
+            namespaces=[other.namespace for other in self._wanted.addons if other.namespace],
             **self._pod_security_options,
-            "reducible": self._variables.read_confirmed(),
-            "defined": self._defined_crds,
-            "namespaces": [other.namespace for other in self._wanted.addons if other.namespace],
-        }
-        return self._run_action("helm_release", arguments, addon=addon)
+            **self._build_common_options(addon),
+        )
+        return self._add_result(_chart_step.run(self._action, arguments), addon=addon)
 
     def _may_lack_kinds(self) -> bool:
         """Return whether check mode has skipped a step that would create kinds or namespaces."""
@@ -250,15 +256,17 @@ class AddonInstaller:
         self, module: str, arguments: Mapping[str, Any], *, addon: Addon | None = None
     ) -> dict[str, Any]:
         server = f"https://127.0.0.1:{_cluster_topology.get_topology(self._task_vars)['api']['port']}"
-        return self._run_action(module, {**arguments, "server": server}, addon=addon)
+        options = {**arguments, **self._build_common_options(addon), "server": server}
+        return self._add_result(self._action.load_other(module, options).perform(), addon=addon)
 
-    def _run_action(self, module: str, arguments: Mapping[str, Any], *, addon: Addon | None) -> dict[str, Any]:
-        common = {
+    def _build_common_options(self, addon: Addon | None) -> dict[str, Any]:
+        return {
             "pki_directory": self._variables["addons_pki_directory"],
             "pki_passphrase": self._variables["addons_pki_passphrase"],
             "wait_timeout": addon.timeout if addon and addon.timeout else int(self._variables["addons_ready_timeout"]),
         }
-        result = self._action.perform_other(f"quorate.kubernetes.{module}", {**arguments, **common}, self._task_vars)
+
+    def _add_result(self, result: dict[str, Any], *, addon: Addon | None) -> dict[str, Any]:
         if result.get("changed"):
             self.result["changed"] = True
         if isinstance(result.get("diff"), list):

@@ -13,6 +13,7 @@ from typing import Any
 
 from ....module_utils._etcd import _snapshot_plan
 from ..._common import _local
+from ..._common._arguments import LocalPath, Secret, SecretSettings
 from ..._common._facts import _cluster_topology
 from ..._common._run_files import _run_folder
 from ..._state._pki import _authority, _snapshot_keys
@@ -25,14 +26,17 @@ NOT_ENCRYPTED = (
     "If you trust this file, add -e restore_sha256={sha256}"
 )
 
-ARGUMENT_SPEC: dict[str, Any] = {
-    "archive_directory": {"type": "path", "required": True},
-    "archive_passphrase": {"type": "str", "default": "", "no_log": True},
-    "pki_directory": {"type": "path", "required": True},
-    "pki_passphrase": {"type": "str", "default": "", "no_log": True},
-    "remote_settings": {"type": "dict", "default": {}, "no_log": True},
-    "snapshot_directory": {"type": "path", "required": True},
-}
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Settings:
+    """The arguments of all steps that read backups. C(remote_settings) are the options of rclone for the backup storage."""
+
+    archive_directory: LocalPath
+    pki_directory: LocalPath
+    snapshot_directory: LocalPath
+    archive_passphrase: Secret = ""
+    pki_passphrase: Secret = ""
+    remote_settings: SecretSettings = dataclasses.field(default_factory=dict)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,8 +44,8 @@ class BackupLocations:
     """The locations to which the playbook backup saves.
 
     C(directory) is the directory of the cluster, and C(storage) its backup storage, if it has one. C(newer_upload)
-    is the path of a member's snapshot there that is newer than all others. The other attributes are the options in
-    ARGUMENT_SPEC.
+    is the path of a member's snapshot there that is newer than all others. The other attributes are those of
+    L(Settings).
     """
 
     directory: str
@@ -54,24 +58,24 @@ class BackupLocations:
     newer_upload: str = ""
 
     @classmethod
-    def from_task(cls, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> BackupLocations:
+    def from_task(cls, arguments: Settings, task_vars: Mapping[str, Any]) -> BackupLocations:
         topology = _cluster_topology.get_topology(task_vars)
         inventory_sources = task_vars.get("ansible_inventory_sources") or []
         storage = None
         if topology["remote"]:
-            storage = _client.BackupStorage(topology["remote"]["path"], arguments["remote_settings"])
+            storage = _client.BackupStorage(topology["remote"]["path"], arguments.remote_settings)
         return cls(
             directory=topology["directory"],
             snapshot_directory=_snapshot_files.choose_safe_directory(
-                arguments["snapshot_directory"], sources=inventory_sources
+                arguments.snapshot_directory, sources=inventory_sources
             ),
             archive_directory=_snapshot_files.choose_safe_directory(
-                arguments["archive_directory"], sources=inventory_sources
+                arguments.archive_directory, sources=inventory_sources
             ),
-            pki_directory=arguments["pki_directory"],
+            pki_directory=arguments.pki_directory,
             storage=storage,
-            archive_passphrase=arguments["archive_passphrase"],
-            pki_passphrase=arguments["pki_passphrase"],
+            archive_passphrase=arguments.archive_passphrase,
+            pki_passphrase=arguments.pki_passphrase,
             newer_upload=_uploads.find_newer_upload(topology["remote"]),
         )
 

@@ -34,19 +34,26 @@ OWN_ENCRYPTION = (
 )
 
 
-ARGUMENT_SPEC: dict[str, Any] = {
-    **_backups.ARGUMENT_SPEC,
-    "api_server_flags": {"type": "dict", "default": {}},
-    "controller_manager_flags": {"type": "dict", "default": {}},
-    "encrypted_resources": {"type": "list", "elements": "str", "default": ["secrets"]},
-}
-
 ERRORS = (_snapshot.SnapshotError, _authority.AuthorityError, _x509.X509Error)
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Settings(_backups.Settings):
+    """The arguments of the steps that prepare a snapshot.
+
+    Attributes:
+        api_server_flags: those of the user. Keys that they name are not those of C(pki_directory).
+        controller_manager_flags: those of the user. If they change who assigns the subnets of Nodes, these are not checked.
+    """
+
+    api_server_flags: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    controller_manager_flags: Mapping[str, Any] = dataclasses.field(default_factory=dict)
+    encrypted_resources: Sequence[str] = ("secrets",)
 
 
 @dataclasses.dataclass(frozen=True)
 class Overrides:
-    """The refusals that the user overrides, as the options of the module restore_source. A drill has none."""
+    """The refusals that the user overrides, as the arguments of the step restore_source. A drill has none."""
 
     lost_keys: Sequence[str] = ()
     older_keys: bool = False
@@ -70,17 +77,17 @@ class PreparedSnapshot:
 
 @dataclasses.dataclass(frozen=True)
 class SnapshotPreparer:
-    """Prepares snapshots for the keys of a cluster. C(arguments) has the options of ARGUMENT_SPEC. Its methods raise ERRORS."""
+    """Prepares snapshots for the keys of a cluster. Its methods raise ERRORS."""
 
     backups: _backups.BackupLocations
-    arguments: Mapping[str, Any] = dataclasses.field(repr=False)
+    arguments: Settings = dataclasses.field(repr=False)
     topology: Topology
     display: Display
     overrides: Overrides = dataclasses.field(default_factory=Overrides)
 
     @property
     def has_own_encryption(self) -> bool:
-        return _value_checks.ENCRYPTION_FLAG in _go_flags.normalize(self.arguments["api_server_flags"])
+        return _value_checks.ENCRYPTION_FLAG in _go_flags.normalize(self.arguments.api_server_flags)
 
     @functools.cached_property
     def _store(self) -> _authority.AuthorityStore:
@@ -98,7 +105,11 @@ class SnapshotPreparer:
         """Return a digest of the credentials and settings. While it stays the same, a prepared snapshot still fits."""
         credentials = dataclasses.asdict(self._current)
         credentials["certificates"] = sorted(self._current.certificates)
-        settings = [self.arguments[name] for name in ARGUMENT_SPEC if name not in _backups.ARGUMENT_SPEC]
+        settings = [
+            self.arguments.api_server_flags,
+            self.arguments.controller_manager_flags,
+            self.arguments.encrypted_resources,
+        ]
         network = self.topology["network"]
         inputs = [credentials, settings, network["pods"], network["services"], self.overrides]
         return hashlib.sha256(repr(inputs).encode()).hexdigest()
@@ -148,8 +159,8 @@ class SnapshotPreparer:
             plan,
             pods=self.topology["network"]["pods"],
             services=self.topology["network"]["services"],
-            api_flags=_go_flags.normalize(self.arguments["api_server_flags"]),
-            controller_flags=_go_flags.normalize(self.arguments["controller_manager_flags"]),
+            api_flags=_go_flags.normalize(self.arguments.api_server_flags),
+            controller_flags=_go_flags.normalize(self.arguments.controller_manager_flags),
         )
         if problem:
             raise _snapshot.SnapshotError(problem)
@@ -206,7 +217,7 @@ def _read_encryption_keys(store: _authority.AuthorityStore) -> list[_encryption.
 
 def _read_credentials(
     store: _authority.AuthorityStore,
-    arguments: Mapping[str, Any],
+    arguments: Settings,
     *,
     pki_keys: list[_encryption.EncryptionKey],
     pools: Mapping[str, Pool],
@@ -215,7 +226,7 @@ def _read_credentials(
     has_token_key = store.read(_authority.TOKEN_KEY) is not None
     ca_bundle = "".join(store.read_chain(name) for name in _model.ALL_AUTHORITIES)
 
-    api_flags = _go_flags.normalize(arguments["api_server_flags"])
+    api_flags = _go_flags.normalize(arguments.api_server_flags)
     signing_keys = None
     if not any(flag in api_flags for flag in SIGNING_KEY_FLAGS):
         signing_keys = _tokens.compute_key_ids(store.read_service_account_public_keys())
@@ -227,7 +238,7 @@ def _read_credentials(
         }
     return _restore_plan.CurrentCredentials(
         key=pki_keys[0] if pki_keys else None,
-        resources=arguments["encrypted_resources"],
+        resources=arguments.encrypted_resources,
         certificates=frozenset(_objects.find_certificates(ca_bundle.encode())),
         signing_keys=signing_keys,
         pool_tokens=pool_tokens,

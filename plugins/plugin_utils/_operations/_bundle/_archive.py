@@ -19,8 +19,8 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import IO
 
-from ..._common._formats import _bundle_contents
-from ..._common._formats._bundle_contents import MANIFEST, SUMS, TOP_DIRECTORY, BundleError, BundleMetadata, Manifest
+from ..._define._artifacts import _bundle_contents
+from ..._define._artifacts._bundle_contents import MANIFEST, SUMS, TOP_DIRECTORY, BundleError, BundleMetadata, Manifest
 
 _PROGRESS_BYTES = 200_000_000
 

@@ -14,7 +14,7 @@ from typing import Any
 
 from ....module_utils._problem import show_hosts
 from ..._common._facts import _cluster_topology
-from ..._common._formats._bundle_contents import ARTIFACTS, BundleError
+from ..._define._artifacts._bundle_contents import ARTIFACTS, BundleError
 from ..._settings import _addon_table
 from ..._settings._variables import _expressions
 from .._charts import _helm, _source

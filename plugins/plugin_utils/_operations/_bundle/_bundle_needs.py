@@ -15,9 +15,8 @@ from ....module_utils._artifacts._plan import USER_DEFINED, Artifact, ArtifactEr
 from ..._common import _ansible
 from ..._common._facts import _cluster_topology
 from ..._common._facts._cluster_topology import Topology
-from ..._common._formats import _bundle_contents
 from ..._define import _artifact_settings, _binaries
-from ..._define._artifacts import _cache
+from ..._define._artifacts import _bundle_contents, _cache
 from ..._settings import _system_packages
 from ..._settings._network import _network
 from ..._settings._values import _further_images

@@ -21,8 +21,8 @@ from typing import Any
 
 import yaml
 
-from ..._common._formats import _bundle_contents
-from ..._common._formats._bundle_contents import COLLECTION, PROGRAMS, WHEELS, BundleError
+from ..._define._artifacts import _bundle_contents
+from ..._define._artifacts._bundle_contents import COLLECTION, PROGRAMS, WHEELS, BundleError
 from . import _archive
 from ._archive import BundleFile
 

@@ -21,9 +21,8 @@ from typing import Any
 from ....module_utils._kubernetes import _client
 from ....module_utils._problem import show
 from ..._common import _local
-from ..._common._formats import _bundle_contents
 from ..._common._run_files import _journal, _run_folder
-from ..._define._artifacts import _cache, _unpacked_bundle
+from ..._define._artifacts import _bundle_contents, _cache, _unpacked_bundle
 from ..._state._records import _pins
 from ._content import ChartContent
 from ._helm import Helm, HelmError

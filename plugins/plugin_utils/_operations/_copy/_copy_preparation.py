@@ -7,11 +7,13 @@ from __future__ import annotations
 
 import dataclasses
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from ....module_utils import _version
 from ....module_utils._problem import show_name
 from ....module_utils._smoke._objects import PREFIX as SMOKE_TEST_PREFIX
+from ..._common._arguments import Secret
 from ..._settings._addon_table import BUILT_IN
 from ..._state._pki import _archive
 from .._backup import _keys, _preparation, _progress, _snapshot
@@ -19,16 +21,35 @@ from . import _checks, _model, _plan, _policies, _preview, _source, _survey
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
-class CopyPreparer(_preparation.SnapshotPreparer):
-    """Prepares a snapshot of another cluster. C(arguments) also has the options copy_* of the module restore_source."""
+class Settings(_preparation.Settings):
+    """The further arguments for a copy.
 
+    Attributes:
+        copy_addresses: those that this cluster gives to Services. The original must not use them.
+        copy_keeps: the objects that the copy gets although they are not known to be harmless.
+        copy_passphrase: opens the archives of the original, and without C(copy_pki_passphrase) also their keys.
+        copy_starts: pods may start if their C(NAMESPACE/NAME) begins with one of these texts.
+    """
+
+    copy_addresses: Sequence[str] = ()
+    copy_keeps: Sequence[str] = ()
+    copy_passphrase: Secret = ""
+    copy_pki_passphrase: Secret = ""
+    copy_starts: Sequence[str] = ()
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class CopyPreparer(_preparation.SnapshotPreparer):
+    """Prepares a snapshot of another cluster."""
+
+    arguments: Settings = dataclasses.field(repr=False, kw_only=False)
     source: _source.Source
 
     def prepare(self, path: Path, *, copy: Path | None) -> _preparation.PreparedSnapshot:
         original = _source.read_keys(
             self.source,
-            archive_passphrase=self.arguments["copy_passphrase"],
-            pki_passphrase=self.arguments["copy_pki_passphrase"],
+            archive_passphrase=self.arguments.copy_passphrase,
+            pki_passphrase=self.arguments.copy_pki_passphrase,
         )
         self._check_own_keys(original, are_needed=copy is not None)
         progress = _progress.Progress(self.display.display, "Finding the keys of the snapshot")
@@ -41,7 +62,7 @@ class CopyPreparer(_preparation.SnapshotPreparer):
             keys,
             original=original,
             survey=_survey.read_survey(path, keys, progress=progress),
-            wishes=_model.Wishes(self.topology["name"], self.arguments["copy_keeps"], self.arguments["copy_starts"]),
+            wishes=_model.Wishes(self.topology["name"], self.arguments.copy_keeps, self.arguments.copy_starts),
             addon_pods=self._list_addon_pods(),
             preview=copy is None,
         )
@@ -87,7 +108,7 @@ class CopyPreparer(_preparation.SnapshotPreparer):
         """Compare what only the snapshot tells, such as the addresses of pool machines and of Services."""
         ours = [(f"The host {name}", host["address"]) for name, host in self.topology["hosts"].items()]
         ours.append(("cluster_api_virtual_address", self.topology["api"]["virtual_address"]))
-        ours += [("addons_load_balancer_addresses", text) for text in self.arguments["copy_addresses"]]
+        ours += [("addons_load_balancer_addresses", text) for text in self.arguments.copy_addresses]
         for owner, address in ours:
             if address and (taken := _checks.find_overlap(address, sorted(plan.addresses))):
                 raise _snapshot.SnapshotError(

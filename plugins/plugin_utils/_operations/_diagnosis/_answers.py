@@ -10,11 +10,14 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from ....module_utils._diagnosis import _observe
+from ..._action import _host_action
+from ..._common._plain import to_plain
 from ..._common._run_files import _journal, _run_folder
 
 MAX_PARTS = 4 * _observe.MAX_UNITS
 MAX_CHARACTERS = (_observe.MAX_UNITS + 2) * (_observe.MAX_JOURNAL_BYTES + _observe.MAX_UNIT_BYTES)
 INVALID = "it has returned invalid data, and may be compromised"
+ANSWER_SECONDS = 180
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,3 +63,10 @@ def load(host: str) -> UnitsReport:
 
 def _get_file_name(host: str) -> str:
     return f"units/{_journal.digest(host)}"
+
+
+def ask_host(task: _host_action.HostAction) -> dict[str, Any]:
+    """Run the module units_info. Its answer stays in the directory of the run, so no variable and no output has it."""
+    answer = task.try_module("units_info", task.arguments, seconds=ANSWER_SECONDS)
+    save(task.notes.task.host, parse(to_plain(answer)))
+    return {"changed": False}

@@ -69,7 +69,9 @@ class PoolRenderer:
                 "{} | quorate.kubernetes.merge_settings(node_packages, node_extra_packages)"
             )
             system = to_plain(machine.evaluate(SYSTEM))
-            trusted_cas = to_plain(machine.evaluate("node_trusted_cas | quorate.kubernetes.trusted_cas"))
+            trusted_cas = to_plain(
+                machine.evaluate("node_trusted_cas | quorate.kubernetes.call('_define/_trust.py:name_files')")
+            )
         except _stand_in.UnknownValueError as error:
             raise _component_definitions.DefinitionError(
                 f"The pool {self._name} reads {error} in a variable or a template. "

@@ -85,3 +85,8 @@ def compress(archive: bytes) -> bytes:
         for path in original.namelist():
             compressed.writestr(zipfile.ZipInfo(path), original.read(path), zipfile.ZIP_DEFLATED)
     return content.getvalue()
+
+
+def list_approver_files(directory: str) -> list[dict[str, str]]:
+    """List the sources. Each of them restarts the approver, so that it never keeps running code that somebody has altered."""
+    return [{"path": f"{directory}/{path}", "content": text} for path, text in collect_files("approver").items()]

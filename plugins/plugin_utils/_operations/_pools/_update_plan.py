@@ -11,6 +11,7 @@ from typing import Any
 from ....module_utils._kubernetes import _node_plan, _wave_limits
 from ....module_utils._pools import _approval_plan, _model
 from ..._common._facts._cluster_topology import Pool, Topology
+from ..._common._plain import to_plain
 from ..._common._run_files._journal import CLUSTER, Key
 from ..._plan._rollout import _rollout_plan, _waves
 
@@ -35,8 +36,16 @@ def plan(
     tests_canaries: bool = False,
     new_canaries: bool = False,
 ) -> dict[str, Any]:
-    """Compute the result of the filter pool_plan. C(nodes) are those of the module nodes_info."""
-    pool_nodes = [node for node in nodes if get_pool(node)]
+    """Compare the nodes of the module nodes_info with their pools. In each pool, one goes first, and the others in batches.
+
+    Args:
+        limits: what limits the waves. Without them, a wave has one drained node.
+        tests_canaries: whether the canaries that an earlier run has left are tested again.
+        new_canaries: whether the first node of each pool becomes a canary, if the pool has none.
+    """
+    pools = to_plain(pools)
+    limits = to_plain(limits)
+    pool_nodes = [to_plain(node) for node in nodes if get_pool(node)]
     known = [node for node in pool_nodes if get_pool(node) in pools]
     outdated = [node for node in known if node["annotations"].get(_model.REVISION) != revisions.get(get_pool(node))]
 

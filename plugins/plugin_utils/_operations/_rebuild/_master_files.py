@@ -9,8 +9,12 @@ import dataclasses
 import hashlib
 import secrets
 from collections.abc import Mapping
+from typing import Any
 
 from ....module_utils import _component_table, _mask
+from ....module_utils._problem import to_one_line
+from ..._action import _base, _host_action
+from ..._common._facts import _cluster_topology
 from ..._common._facts._observation_shape import TEXT, allow_none, expect_fields, expect_mapping
 from ..._common._run_files import _run_folder
 from ..._settings._network._network import SETTINGS_FILE
@@ -84,3 +88,16 @@ def parse(host: str, masked: object) -> MasterFiles:
 
 def _name_mask(host: str) -> str:
     return f"mask-{hashlib.sha256(host.encode()).hexdigest()}"
+
+
+def read_masked(task: _host_action.HostAction) -> dict[str, Any]:
+    """Run the module master_keys_info. Its result stays masked until the step rebuilt_pki reads it."""
+    arguments = {
+        "mask": create_mask(task.variables["inventory_hostname"]),
+        "paths": list(PATHS),
+        "port": _cluster_topology.get_topology(task.variables)["api"]["port"],
+    }
+    result = task.run_module("master_keys_info", arguments)
+    if result.get("failed"):
+        raise _base.Refused(to_one_line(str(result.get("msg", ""))))
+    return {"changed": False, "masked": result.get("masked")}

@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from ....module_utils._names import to_node_name
 from ....module_utils._problem import to_one_line
+from ..._common._plain import to_plain
 
 MAX_SHOWN_PER_HOST = 50
 
@@ -46,3 +47,7 @@ def _read_field(volume: Any, key: str) -> str:
     if not isinstance(volume, Mapping):
         return ""
     return to_one_line(str(volume.get(key) or ""))
+
+
+def format_text(volumes: Mapping[str, Any], hosts: Sequence[str]) -> str:
+    return "\n".join(format_lines(to_plain(volumes), hosts))

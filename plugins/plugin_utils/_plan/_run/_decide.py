@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Private to quorate.kubernetes: decides the parts of the plan of a run.
 
-These functions contact no host. The action run_plan collects their arguments, and stores their results.
+These functions contact no host. The step run_plan collects their arguments, and stores their results.
 """
 
 from __future__ import annotations
@@ -447,7 +447,7 @@ def plan_healing(
 ) -> _model.Healing:
     """Choose the hosts that the playbook heal contacts next.
 
-    C(action) is the decision of the module etcd_healing. A preview ends where it would need a new machine.
+    C(action) is the decision of the step heal. A preview ends where it would need a new machine.
     """
     unreachable = {*unreachable, *get_maintenance(topology)}
     members = [name for name in topology["etcd"] if name not in unreachable]

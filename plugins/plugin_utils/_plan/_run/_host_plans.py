@@ -47,7 +47,7 @@ def has_succeeded(result: Any) -> bool:
 
 
 def get_differing_parts(variables: Mapping[str, Any], *, survey: int, phase: str) -> list[str] | None:
-    """Return what the module compare_host has found on a host. None unless it has run in this phase and survey."""
+    """Return what the step compare_host has found on a host. None unless it has run in this phase and survey."""
     result = variables.get(COMPARISON) or {}
     is_current = has_succeeded(result) and result.get("survey") == survey and result.get("phase") == phase
     return list(result["differing"]) if is_current else None

@@ -83,7 +83,7 @@ def postpone_upgrade(
         topology: has the wanted versions, and those that the last upgrade has recorded.
         outdated: the hosts of the inventory that have other versions.
         nodes: as the module nodes_info returns them.
-        removal: the result of the module removal_plan.
+        removal: the result of the step removal_plan.
     """
     deleted = {node["name"] for node in removal["deleted"]}
     staying = [node for node in nodes if node["name"] not in deleted]

@@ -9,9 +9,10 @@ The plan is a file on the control node, so a play can read it before it has host
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 
+from ..._common._by_path import Context
 from ..._common._facts import _cluster_topology
 from ..._common._plain import to_plain
 from ..._common._run_files import _applications, _new_hosts, _run_folder
@@ -173,3 +174,15 @@ def without_left_out(hosts: Iterable[Any], variables: Mapping[str, Any]) -> list
 def _get_group(variables: Mapping[str, Any], name: str) -> list[str]:
     groups = variables.get("groups") or {}
     return [str(host) for host in groups.get(name) or ()]
+
+
+def list_untested_canaries(context: Context, canaries: Collection[str]) -> list[str]:
+    """Return the hosts in the limit that have one of these Nodes, and that the run does not test.
+
+    Such a host was unreachable, has failed, or could not read its Node.
+    """
+    plan = build_view(context.variables)
+    # A worker that the run has left out is not tested, although the plan has it.
+    tested = without_left_out(plan["changes"]["canaries"], context.variables)
+    hosts = _cluster_topology.get_hosts(context.variables)
+    return [name for name in plan["survey"]["maybe_canaries"] if name not in tested and hosts[name]["name"] in canaries]

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ....module_utils._etcd import _maintenance_plan, _quorum
+from ....module_utils._etcd import _defragment_plan, _quorum
 from ....module_utils._kubernetes import _cluster_state
 from ....module_utils._problem import ERROR, WARNING, Finding, format_count, show_hosts
 from ....module_utils._status import _model as _probes
@@ -62,7 +62,7 @@ def _check_members(facts: ClusterFacts, journal_command: str) -> Iterator[Findin
 def _check_database_size(facts: ClusterFacts, percent_used: Mapping[str, float], *, database: str) -> Iterator[Finding]:
     """Report the member with the fullest database, if that is near its quota."""
     fullest = max(percent_used, key=lambda name: percent_used[name], default="")
-    if fullest and percent_used[fullest] >= _maintenance_plan.FULL_PERCENT:
+    if fullest and percent_used[fullest] >= _defragment_plan.FULL_PERCENT:
         what = f"{database} {fullest} has {percent_used[fullest]:.0f} % of its maximum size"
         yield Finding(WARNING, what, format_playbook(facts, "maintain_etcd"), (fullest,), category=ETCD)
 

@@ -6,13 +6,14 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Any
 from urllib.parse import urlsplit
 
 from ....module_utils import _component_table
 from ....module_utils._host_observation import Listener
-from ..._common._facts._cluster_topology import Api, Host
-from ..._common._formats import _metrics_urls
+from ..._common._facts._cluster_topology import Api, Host, Topology
+from . import _metrics_urls
 
 ALL_ADDRESSES = "0.0.0.0"  # noqa: S104 - nothing is bound
 LOOPBACK = "127.0.0.1"
@@ -88,3 +89,29 @@ def _is_conflict(port: Port, listener: Listener) -> bool:
     if listener["protocol"] != port.protocol or listener["port"] != port.number:
         return False
     return port.address == ALL_ADDRESSES or listener["address"] in (ALL_ADDRESSES, port.address)
+
+
+def list_tls_ports(
+    topology: Topology,
+    *,
+    host: str,
+    certificates: Collection[str],
+    components: Collection[str] = (),
+    kubelet_config: Mapping[str, Any] | None = None,
+) -> dict[str, str]:
+    """Return the certificate that is served on each address and port of a host, among those that it has."""
+    entry = topology["hosts"][host]
+    configured_ports = {"kube-apiserver": topology["api"]["port"], "kubelet": (kubelet_config or {}).get("port")}
+    endpoints = {}
+    for component in _component_table.iter_components():
+        if not component.runs_on(entry["kinds"]):
+            continue
+        # renew_certificates may run before site has installed what the inventory asks for.
+        if component.name == "etcd-events" and component.name not in components:
+            continue
+        for port in component.tls_ports:
+            address = LOOPBACK if port.on_loopback else entry["address"]
+            number = configured_ports.get(component.name) or port.number
+            if port.certificate in certificates:
+                endpoints[f"{address}:{number}"] = port.certificate
+    return endpoints

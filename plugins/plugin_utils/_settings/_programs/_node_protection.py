@@ -17,14 +17,16 @@ Each gives way to a setting of the user.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
 
-from ....module_utils import _duration, _go_flags
+from ....module_utils import _duration, _go_flags, _reservations
+from ....module_utils._pools._model import MEBIBYTES_PLACEHOLDER, MILLICORES_PLACEHOLDER
 from ..._common._formats._unit_arguments import format_scalar
 
 GRACE_PERIODS = {"shutdownGracePeriod": "30s", "shutdownGracePeriodCriticalPods": "10s"}
 """unattended-upgrades limits the delay of a shutdown to 30 s, and kubelet turns the feature off if it cannot get the whole period."""
+PROCESS_IDS = 1000
 
 
 def build_settings(
@@ -100,3 +102,14 @@ def _decides_shutdown(*, config: Mapping[str, Any], flags: Mapping[str, Any]) ->
             return True
     gates = format_scalar([config.get("featureGates"), flags.get("feature-gates")])
     return re.search(r"\b(GracefulNodeShutdown|AllBeta)=[fF0]", gates) is not None
+
+
+def compute_reservation(kinds: Collection[str], *, memory_class: int | None, cpus: int | None) -> dict[str, str]:
+    """Return what a node keeps from pods. A pool has no sizes, because its machines fill in their own amounts."""
+    mebibytes = (
+        MEBIBYTES_PLACEHOLDER
+        if memory_class is None
+        else _reservations.reserve_mebibytes(kinds, memory_class=memory_class)
+    )
+    millicores = MILLICORES_PLACEHOLDER if cpus is None else _reservations.reserve_millicores(kinds, cpus=cpus)
+    return {"cpu": f"{millicores}m", "memory": f"{mebibytes}Mi", "pid": str(PROCESS_IDS)}

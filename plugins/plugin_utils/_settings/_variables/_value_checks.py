@@ -16,8 +16,8 @@ from ansible.errors import AnsibleError
 from ....module_utils import _component_table
 from ....module_utils._artifacts import _plan as _artifacts_plan
 from ....module_utils._problem import Effect, Problem, show
-from ..._common._formats import _bundle_contents, _container_runtime
 from .._network import _network
+from .._programs import _container_runtime
 from .._upstream import _containerd_rules
 from .._values._variables import DeclaredVariables
 from . import _program_settings
@@ -26,6 +26,7 @@ TEMPLATE_SUFFIX = "_template"
 UNIT_TEMPLATES = "node_unit_templates"
 HOOKS = "cluster_hooks"
 BUNDLE = "artifacts_bundle"
+BUNDLE_MANIFEST = "manifest.json"
 ARTIFACTS = ("artifacts_source", "artifacts_mirror", "artifacts_directory")
 # RESOURCE, RESOURCE.GROUP, *.GROUP, *. and *.*
 RESOURCE = re.compile(r"[a-z][a-z0-9]*(\.[a-z0-9.-]+)?|\*\.([a-z0-9.-]+|\*)?")
@@ -138,12 +139,12 @@ def _check_encryption(settings: InventorySettings) -> Iterator[Problem]:
 def _check_artifact_source(settings: InventorySettings, *, installs: bool) -> Iterator[Problem]:
     bundles = {host: values[BUNDLE] for host, values in settings.values.items() if values.get(BUNDLE)}
     for host, bundle in bundles.items():
-        manifest = os.path.join(os.path.expanduser(os.path.expandvars(bundle)), _bundle_contents.MANIFEST)
+        manifest = os.path.join(os.path.expanduser(os.path.expandvars(bundle)), BUNDLE_MANIFEST)
         if installs and not os.path.isfile(manifest):
             what = f"{BUNDLE} {show(bundle)} is not an unpacked bundle on the control node"
             yield Problem(
                 what=what,
-                remedy=f"Unpack the archive, and name the directory with its {_bundle_contents.MANIFEST}",
+                remedy=f"Unpack the archive, and name the directory with its {BUNDLE_MANIFEST}",
                 hosts=(host,),
             )
     for host, values in settings.select_variables(ARTIFACTS):

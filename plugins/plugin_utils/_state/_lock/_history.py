@@ -10,6 +10,7 @@ from typing import Any
 
 from ....module_utils._problem import show_hosts, to_one_line
 from ..._common._facts._observation_shape import TEXT, expect_fields, expect_list, expect_mapping
+from ..._common._plain import to_plain
 from ..._common._run_files import _journal
 from . import _claim
 
@@ -54,7 +55,6 @@ _PHRASES = {
     "etcd_snapshot": "saved or restored an etcd snapshot",
     "expelled_nodes": "deleted banned Nodes",
     "file": "changed files",
-    "helm_release": "changed Helm releases",
     "host_reset": "removed the installation",
     "lineinfile": "changed files",
     "manifests": "changed Kubernetes objects",
@@ -198,3 +198,8 @@ def _format_record(record: Mapping[str, Any]) -> Iterator[str]:
     else:
         failure = f"; the last failure was in the module {text['failure']}" if text["failure"] else ""
         yield f"  failed or was interrupted at {text['until']}{failure}"
+
+
+def format_newest(records: Sequence[Any], *, most: int) -> list[str]:
+    """Return the report from the records of all hosts. Invalid records are left out."""
+    return format_report(merge_records(to_plain(records), limit=int(most)))

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from ....module_utils._problem import Problem
 from ..._common import _local
+from ..._common._arguments import LocalPath, Secret, SecretSettings
 from ..._common._facts._cluster_topology import Remote, Topology
 from ..._common._plain import to_plain
 from ..._settings._model import Inventory
@@ -42,16 +44,25 @@ class FetchResult(NamedTuple):
     problems: list[Problem]
 
 
-def build_state(topology: Topology, arguments: Mapping[str, Any]) -> _state.State:
-    """Return the state for a task with the options passphrase, pki_directory, pki_passphrase and settings."""
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Settings:
+    """The arguments of all steps that open the state. C(passphrase) is that of the archives, and C(settings) are for rclone."""
+
+    passphrase: Secret
+    pki_directory: LocalPath
+    pki_passphrase: Secret = ""
+    settings: SecretSettings = dataclasses.field(default_factory=dict)
+
+
+def build_state(topology: Topology, arguments: Settings) -> _state.State:
     remote: Remote = to_plain(topology["remote"])
     return _state.State(
         directory=Path(topology["directory"]),
-        pki=Path(arguments["pki_directory"]).absolute(),
-        storage=_client.BackupStorage(remote["path"], arguments["settings"]),
-        passphrase=arguments["passphrase"],
+        pki=Path(arguments.pki_directory).absolute(),
+        storage=_client.BackupStorage(remote["path"], arguments.settings),
+        passphrase=arguments.passphrase,
         owner=remote["owner"],
-        pki_passphrase=arguments["pki_passphrase"],
+        pki_passphrase=arguments.pki_passphrase,
     )
 
 

@@ -9,6 +9,7 @@ Root on any member chooses the names and the content of these files. So nothing 
 from __future__ import annotations
 
 import dataclasses
+import json
 import re
 import time
 import urllib.parse
@@ -19,6 +20,7 @@ from ....module_utils import _timestamp
 from ....module_utils._etcd._snapshot_plan import SNAPSHOT_NAME
 from ....module_utils._problem import Problem
 from ..._common._facts._cluster_topology import Remote
+from ..._settings._programs import _container_runtime
 from . import _client, _options, _rclone, _snapshots, _state
 
 NAME = re.compile(rf"{_client.MEMBERS_DIRECTORY}/(?P<member>\w[\w.-]*)/(?P<file>{SNAPSHOT_NAME.pattern})", re.ASCII)
@@ -147,3 +149,18 @@ def build_config(
         passwords = {urllib.parse.urlsplit(url).password for url in urls}
         config["secrets"] += sorted(filter(None, passwords))
     return config
+
+
+def render_config(
+    member_settings: Mapping[str, Any],
+    *,
+    path: str,
+    member: str,
+    key: str,
+    keep: int | str,
+    proxy: Mapping[str, Any] | None = None,
+) -> str:
+    """Return the configuration file of the unit etcd-upload. C(proxy) is that of the container runtime."""
+    environment = _container_runtime.build_proxy_environment(proxy or {})
+    config = build_config(member_settings, path=path, member=member, key=key, keep=int(keep), proxy=environment)
+    return f"# It has the key of the members.\n{json.dumps(config, indent=2, sort_keys=True)}\n"

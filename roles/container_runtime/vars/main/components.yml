@@ -22,7 +22,8 @@ __container_runtime_other: "{{ __container_runtime_crio if container_runtime_nam
 
 __container_runtime_common: "{{ container_runtime_name | quorate.kubernetes.container_runtime(**__container_runtime_options) }}"
 __container_runtime_shared_files: >-
-  {{ __container_runtime_common.files + node_trusted_cas | default([]) | quorate.kubernetes.trust_inputs('/etc/' ~ container_runtime_name) }}
+  {{ __container_runtime_common.files + node_trusted_cas | default([])
+  | quorate.kubernetes.call('_define/_trust.py:list_inputs', '/etc/' ~ container_runtime_name) }}
 __container_runtime_options:
   registries: "{{ container_runtime_registries | quorate.kubernetes.as_declared('container_runtime_registries') }}"
   proxy: "{{ container_runtime_proxy | quorate.kubernetes.as_declared('container_runtime_proxy') }}"
@@ -40,7 +41,8 @@ __container_runtime_containerd_pause: >-
   {{ __container_runtime_containerd_settings.plugins['io.containerd.cri.v1.images'].pinned_images.sandbox | default('') }}
 
 __container_runtime_archives: >-
-  {{ cluster_topology | quorate.kubernetes.image_archives(host=inventory_hostname, further=artifacts_bundle | default('') != '')
+  {{ cluster_topology
+  | quorate.kubernetes.call('_define/_binaries.py:list_image_archives', host=inventory_hostname, further=artifacts_bundle | default('') != '')
   if __container_runtime_image_source == 'archives' else [] }}
 
 # Imports an image archive. CRI-O has no such command. Without --local, ctr sends it in small pieces, with three times the processor time.

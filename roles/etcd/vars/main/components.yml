@@ -65,7 +65,7 @@ __etcd_objects_components:
     # On a node, the role node writes the files for the distribution.
     files: >-
       {{ [__etcd_bootstrap_file] + (__etcd_fence_files if 'master' in __etcd_self.kinds else [])
-      + ([] if 'node' in __etcd_self.kinds else __etcd_self.kinds | quorate.kubernetes.distribution_files) }}
+      + ([] if 'node' in __etcd_self.kinds else __etcd_self.kinds | quorate.kubernetes.call('_define/_distribution_files.py:list_files')) }}
     watch:
       - /etc/etcd/pki/ca.crt
     ready: &ready

@@ -27,7 +27,7 @@ __etcd_upload_config: /etc/etcd/upload.conf
 __etcd_upload_key: "{{ lookup('quorate.kubernetes.pki_secret', 'upload_key', pki_directory=__etcd_pki_directory, passphrase=pki_passphrase | default('')) }}"
 __etcd_upload_config_text: >-
   {{ cluster_remote_member_settings | default({}) | quorate.kubernetes.as_mapping
-  | quorate.kubernetes.upload_config(path=cluster_topology.remote.path, member=inventory_hostname, key=__etcd_upload_key,
+  | quorate.kubernetes.call('_state/_remote/_uploads.py:render_config', path=cluster_topology.remote.path, member=inventory_hostname, key=__etcd_upload_key,
   keep=cluster_remote_keep | default(30), proxy=container_runtime_proxy | default({}) | quorate.kubernetes.as_declared('container_runtime_proxy')) }}
 
 __etcd_upload_wanted:

@@ -111,7 +111,7 @@ __masters_audit_rules:
 __masters_encryption_config:
   apiVersion: apiserver.config.k8s.io/v1
   kind: EncryptionConfiguration
-  resources: "{{ __masters_encrypted | quorate.kubernetes.encryption_resources(providers=__masters_encryption_providers) }}"
+  resources: "{{ __masters_encrypted | quorate.kubernetes.call('_define/_encryption_config.py:list_resources', providers=__masters_encryption_providers) }}"
 __masters_encrypted: "{{ masters_encrypted_resources | quorate.kubernetes.as_list if masters_encryption | bool and __masters_may_encrypt else [] }}"
 # After a rollback of an adoption, the API server of kubeadm has to read all Secrets.
 __masters_may_encrypt: "{{ __masters_ends_adoption or 'needs_plain_secrets' not in ansible_facts.host_observation }}"

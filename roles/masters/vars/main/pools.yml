@@ -41,7 +41,7 @@ __masters_approver:
       - path: /etc/kubernetes/pool-approver
         mode: "0700"
         owner: pool-approver
-    files: "{{ query('quorate.kubernetes.pool_approver_files', __masters_approver_program) + [__masters_pool_record] }}"
+    files: "{{ __masters_approver_program | quorate.kubernetes.call('_operations/_pools/_program.py:list_approver_files') + [__masters_pool_record] }}"
     watch:
       - /etc/kubernetes/pki/ca.crt
 

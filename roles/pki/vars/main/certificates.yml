@@ -176,7 +176,7 @@ __pki_self: "{{ cluster_topology.hosts[inventory_hostname] }}"
 __pki_addresses: "{{ [__pki_self.address, __pki_self.address_ipv6] | select | list }}"
 
 # Those of standalone components follow from the table of components.
-__pki_table: "{{ __pki_certificates | quorate.kubernetes.standalone_certificates(node=__pki_self.name) }}"
+__pki_table: "{{ __pki_certificates | quorate.kubernetes.call('_define/_standalone.py:with_certificates', node=__pki_self.name) }}"
 
 __pki_kinds: "{{ __pki_self.kinds + (cluster_topology.network.pki_kinds if 'node' in __pki_self.kinds else []) }}"
 __pki_own_certificates: "{{ __pki_kinds | select('in', __pki_table) | map('extract', __pki_table) | flatten(levels=1) }}"

@@ -28,7 +28,7 @@ __pki_backup_timer:
 
 __pki_timer_service: "{{ lookup('ansible.builtin.template', __pki_timer.unit_template) }}"
 __pki_timer_name: >-
-  {{ lookup('quorate.kubernetes.timer_name', __pki_timer.unit,
+  {{ __pki_timer.unit | quorate.kubernetes.call('_report/_timers.py:choose_name',
   service=__pki_timer_service, sources=ansible_inventory_sources, directory=cluster_topology.directory) }}
 
 # Templates of users may read it.

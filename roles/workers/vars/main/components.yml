@@ -65,7 +65,7 @@ __workers_kubelet_components:
       timeout: "{{ workers_ready_timeout }}"
 
 __workers_kubelet_files:
-  # The next runs compare it with the inventory. See the module preflight.
+  # The next runs compare it with the inventory. See the step preflight.
   - path: /etc/kubernetes/cluster.json
     content: "{{ cluster_topology.fixed_settings | to_nice_json(indent=2) }}"
     mode: "0600"

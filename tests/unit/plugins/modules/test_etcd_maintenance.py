@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _maintenance_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._maintenance_plan import MaintenanceRefused
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _client, _defragment_plan
+from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._defragment_plan import MaintenanceRefused
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd._model import (
     Alarm,
     EtcdCluster,
@@ -108,7 +108,7 @@ def test_new_corruption_alarm_is_not_disarmed(
 def test_alarm_is_not_disarmed_if_the_database_is_still_full(monkeypatch: pytest.MonkeyPatch) -> None:
     client = FakeClient([[NOSPACE]])
     maintenance = maintain(client, monkeypatch)
-    monkeypatch.setattr(_maintenance_plan, "list_full_members", lambda _cluster: ["m2"])
+    monkeypatch.setattr(_defragment_plan, "list_full_members", lambda _cluster: ["m2"])
     with pytest.raises(EtcdError, match="m2 is still full"):
         maintenance.apply()
     assert client.disarmed == 0

@@ -37,9 +37,9 @@ def test_one_hour_needs_few_module_runs() -> None:
 @pytest.mark.parametrize("rounds", [1, 3])
 def test_each_further_round_of_a_wait_is_counted_as_a_repeat(rounds: int) -> None:
     action = mock.MagicMock()
-    action._execute_module.side_effect = [*[{"waiting": ["a pod"]}] * (rounds - 1), {"waiting": []}]
+    action.run_module.side_effect = [*[{"waiting": ["a pod"]}] * (rounds - 1), {"waiting": []}]
     with mock.patch.object(_executions, "record") as note:
-        result = _api.ApiAction.poll(action, {}, task_vars={}, timeout=300, merge=_api.merge_wait_status)
+        result = _api.ApiAction.poll(action, {}, timeout=300, merge=_api.merge_wait_status)
     assert (result["executions"], [call.kwargs["kind"] for call in note.call_args_list]) == (
         rounds,
         [_executions.REPEAT] * (rounds - 1),
@@ -92,7 +92,7 @@ def test_unreachable_master_is_not_reported_as_an_unreachable_host(
         raise AnsibleConnectionFailure("no route")
 
     monkeypatch.setattr(_host_action.HostAction, "_execute_module", fail)
-    action = object.__new__(_api.InfoAction)
+    action = object.__new__(_api.ApiAction)
     action._task = SimpleNamespace(delegate_to=delegate_to)
     with pytest.raises(error, match=words):
         action._execute_module()

@@ -29,10 +29,8 @@ def _own_run(tmp_path, monkeypatch):
 def run(result=None, *, notes=(), variables=(), module="new", **keywords):
     result = CHANGED if result is None else result
 
-    class Action(_base.Action):
-        list_causes = host_module.ActionModule.list_causes
-
-        def perform(self, _task_vars):
+    class Action(host_module.ActionModule):
+        def perform(self):
             for one in notes:
                 self.notes.add(**one)
             if isinstance(result, Exception):

@@ -160,14 +160,14 @@ def test_duration(seconds: float, words: str) -> None:
     [
         ("rotation", {"ended": ["encryption"]}, "run the playbook backup"),
         ("rotation", {"ended": []}, "run the same command again"),
-        ("restored_nodes", {}, "run the playbook site"),
-        ("components", {"ended": ["claimed by a host"]}, "run the same command again"),
+        ("quorate.kubernetes.restored_nodes", {}, "run the playbook site"),
+        ("quorate.kubernetes.components", {"ended": ["claimed by a host"]}, "run the same command again"),
     ],
 )
 def test_command_that_has_done_its_work_is_not_repeated_after_a_failure(
     action: str, result: Mapping[str, Any], command: str
 ) -> None:
-    then = _run_report.suggest_next_step(f"quorate.kubernetes.{action}", result)
+    then = _run_report.suggest_next_step(action, result)
     assert (
         f"then {command}"
         in _run_report.summarize([], [Failure("m1", "Later", "failed")], seconds=1, check=False, then=then)[-1]

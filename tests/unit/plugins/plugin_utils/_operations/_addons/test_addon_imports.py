@@ -9,7 +9,7 @@ import sys
 PROGRAM = """
 import sys
 
-from ansible_collections.quorate.kubernetes.plugins.action import topology
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _topology_step
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _checks
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._model import Inventory
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._manifests import _manifest_variables
@@ -19,7 +19,8 @@ assert _checks.check(inventory, directory=".", loader=None) == ([], [])
 assert _manifest_variables.check(inventory, directory=".", loader=None) == ([], [])
 print(*sys.modules)
 
-from ansible_collections.quorate.kubernetes.plugins.action import addons
+from ansible_collections.quorate.kubernetes.plugins.action import step
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._addons import _addons_step
 
 print(*sys.modules)
 """

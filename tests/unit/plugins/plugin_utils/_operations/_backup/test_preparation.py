@@ -1,4 +1,4 @@
-"""The actions restore_source and drill judge a snapshot alike, and a restore converts it once."""
+"""The steps restore_source and drill judge a snapshot alike, and a restore converts it once."""
 
 from __future__ import annotations
 
@@ -11,23 +11,25 @@ from unittest import mock
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action import drill, restore_source
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _arguments, _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _base
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _arguments
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
     _encryption,
     _objects,
     _progress,
+    _restore_source_step,
     _secretbox,
     _snapshot,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._drill import _drill_step
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _archive,
     _authority,
     _authority_apply,
     _rotation,
 )
-from tests import snapshots
+from tests import snapshots, tasks
 
 SETTINGS = _authority_apply.AuthoritySettings(passphrase="", days=30, key_type="ecdsa-p256")
 PASSPHRASE = "passphrase of the archives"
@@ -61,12 +63,9 @@ class ControlNode:
             rotation.carry_out(["encryption"], stage)
         rotation.end(["encryption"])
 
-    def run(self, plugin, *, check_mode=False, **options):
+    def run(self, step, *, check_mode=False, **options):
         arguments = dict.fromkeys(("archive_directory", "snapshot_directory"), str(self.directory))
         arguments.update(snapshot="latest", pki_directory=self.store.directory, archive_passphrase=PASSPHRASE)
-        action = object.__new__(plugin.ActionModule)
-        action._task = SimpleNamespace(args={**arguments, **options}, check_mode=check_mode)
-        action._display = self.display
         topology = {
             "directory": str(self.directory),
             "remote": {},
@@ -75,20 +74,22 @@ class ControlNode:
             "network": {"pods": ["10.244.0.0/16"], "services": ["10.96.0.0/16"]},
             "pools": {"web": {"token_version": 1}},
         }
-        return action.perform({"cluster_topology": topology})
+        task = tasks.create_task({"cluster_topology": topology}, check_mode=check_mode)
+        task.display = self.display
+        return tasks.call_step(step, task, **{**arguments, **options})
 
     def restore(self, **options):
         """Return the values that the members get, and the notes."""
-        result = self.run(restore_source, state="prepared", **options)
+        result = self.run(_restore_source_step, state="prepared", **options)
         values = {value.path: value.content for value in _snapshot.read_values(Path(result["path"]))}
         return values, " ".join(result["notes"])
 
     def get_refusal(self, **options):
         """Return the reason for which both a restore and a drill fail."""
         with pytest.raises(_base.Refused) as refusal:
-            self.run(restore_source, **options)
+            self.run(_restore_source_step, **options)
         reason = str(refusal.value).removeprefix("Nothing was changed. ")
-        result = self.run(drill)
+        result = self.run(_drill_step)
         assert result["failed"]
         assert reason in result["msg"]
         return reason
@@ -96,8 +97,8 @@ class ControlNode:
 
 @pytest.fixture
 def node(tmp_path, monkeypatch):
-    def add_defaults(action, specification):
-        return {name: action._task.args.get(name, option.get("default")) for name, option in specification.items()}
+    def add_defaults(arguments, specification):
+        return {name: arguments.get(name, option.get("default")) for name, option in specification.items()}
 
     (tmp_path / "run").mkdir()
     monkeypatch.setattr(_run_folder, "path", (tmp_path / "run").joinpath)
@@ -201,7 +202,7 @@ def test_confirmed_restore_converts_each_secret_once(node):
         mock.patch.object(_secretbox, "unseal", wraps=_secretbox.unseal) as unseal,
         mock.patch.object(_secretbox, "seal", wraps=_secretbox.seal) as seal,
     ):
-        node.run(restore_source, confirmed=True)
+        node.run(_restore_source_step, confirmed=True)
         values, _notes = node.restore()
     # One more identifies the key.
     assert (unseal.call_count, seal.call_count) == (21, 20)
@@ -213,14 +214,14 @@ def test_preview_encrypts_nothing_and_predicts_the_notes(node, options):
     node.back_up({INTACT: node.secret})
     node.rotate()
     with mock.patch.object(_encryption, "encrypt", side_effect=AssertionError):
-        preview = node.run(restore_source, **options)
+        preview = node.run(_restore_source_step, **options)
     assert preview["path"] == preview["snapshot"]
     assert node.restore() == ({INTACT: node.secret}, " ".join(preview["notes"]))
 
 
 def test_copy_is_not_reused_for_other_keys_or_another_snapshot(node):
     node.back_up({INTACT: SECRET})
-    node.run(restore_source, confirmed=True)
+    node.run(_restore_source_step, confirmed=True)
     node.rotate()
     assert node.restore()[0] == {INTACT: node.secret}
     node.back_up({f"{INTACT}-new": SECRET})
@@ -238,4 +239,4 @@ def test_long_passes_print_their_progress(node, monkeypatch):
 
 def test_snapshot_has_the_time_of_its_data_and_not_that_of_its_file(node):
     node.back_up({INTACT: node.secret, "/registry/leases/kube-system/kube-scheduler": snapshots.lease(1_700_000_000)})
-    assert node.run(restore_source)["modified"] == "2023-11-14T22:13:20Z"
+    assert node.run(_restore_source_step)["modified"] == "2023-11-14T22:13:20Z"

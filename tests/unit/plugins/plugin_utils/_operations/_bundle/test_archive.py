@@ -14,8 +14,8 @@ import zipfile
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _bundle_contents
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats._bundle_contents import BundleError
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _bundle_contents
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._bundle_contents import BundleError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts._unpacked_bundle import (
     UnpackedBundle,
 )

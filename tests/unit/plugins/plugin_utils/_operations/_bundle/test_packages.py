@@ -8,10 +8,12 @@ import tarfile
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action.bundled_packages import choose_repository
 from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._plan import ArtifactError
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _packages
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle._bundled_packages_action import (
+    choose_repository,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _system_packages
 
 BOTH = ["amd64", "arm64"]

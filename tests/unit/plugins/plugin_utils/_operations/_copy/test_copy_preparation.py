@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import shutil
+from types import SimpleNamespace
 from unittest import mock
 
 import pytest
@@ -60,9 +61,9 @@ def prepare(original, tmp_path):
         }
         backups = _backups.BackupLocations("", "", "", str(tmp_path / "pki"), None, "", "")
         source = _source.Source(str(tmp_path), "production", _owner.Footprint((), ""))
-        return _copy_preparation.CopyPreparer(backups, arguments, fact(), mock.Mock(), source=source).prepare(
-            path, copy=copy
-        )
+        return _copy_preparation.CopyPreparer(
+            backups, SimpleNamespace(**arguments), fact(), mock.Mock(), source=source
+        ).prepare(path, copy=copy)
 
     return run
 

@@ -12,7 +12,6 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.lookup import pool_approver_files
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._pools import _objects, _program
 from tests import checkout
@@ -71,7 +70,7 @@ def test_hosts_get_the_real_source():
 
 def test_any_change_of_its_sources_restarts_the_approver(sources):
     def compute_inputs():
-        component = _model.parse({"name": "pool-approver", "files": pool_approver_files.list_files("/opt/approver")})
+        component = _model.parse({"name": "pool-approver", "files": _program.list_approver_files("/opt/approver")})
         return _model.compute_inputs_digest(component, {})
 
     path = "module_utils/_pools/_approver.py"

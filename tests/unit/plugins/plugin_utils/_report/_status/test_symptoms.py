@@ -7,7 +7,6 @@ import re
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action import status
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import ProbeResult, Symptom
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
@@ -17,6 +16,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status
     _page,
     _parse,
     _report,
+    _status_step,
     _symptoms,
     _text,
 )
@@ -178,7 +178,7 @@ def test_election_that_is_turned_off():
         "masters_controller_manager_flags": {"leader-elect": "false"},
         "masters_scheduler_config": "{{ other }}",
     }
-    assert status.find_disabled_elections(variables) == ("kube-controller-manager",)
-    assert status.find_disabled_elections({"masters_scheduler_config": {"leaderElection": {"leaderElect": False}}}) == (
-        "kube-scheduler",
-    )
+    assert _status_step.find_disabled_elections(variables) == ("kube-controller-manager",)
+    assert _status_step.find_disabled_elections(
+        {"masters_scheduler_config": {"leaderElection": {"leaderElect": False}}}
+    ) == ("kube-scheduler",)

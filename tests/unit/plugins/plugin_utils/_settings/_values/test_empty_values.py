@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _arguments
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _empty_values, _variables
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._variables import _expressions
 
@@ -83,15 +84,16 @@ def test_pages_of_the_roles_say_what_an_empty_value_does():
 def test_switch_of_a_module_takes_no_empty_value():
     """Ansible refuses an empty text for a switch, and null if the switch has a default."""
     plugins, checked = Path(_variables.__file__).parents[3], set()
-    for path in (*plugins.glob("modules/*.py"), *plugins.glob("action/*.py")):
-        if "ARGUMENT_SPEC" not in path.read_text():
-            continue
-        module = importlib.import_module(
-            f"ansible_collections.quorate.kubernetes.plugins.{path.parent.name}.{path.stem}"
-        )
-        options = getattr(module, "ARGUMENT_SPEC", None) or getattr(
-            getattr(module, "ActionModule", None), "ARGUMENT_SPEC", {}
-        )
+    for path in (
+        *plugins.glob("modules/*.py"),
+        *plugins.glob("plugin_utils/**/_*_step.py"),
+        *plugins.glob("plugin_utils/**/_*_action.py"),
+    ):
+        dotted_name = ".".join(path.relative_to(plugins).with_suffix("").parts)
+        module = importlib.import_module(f"ansible_collections.quorate.kubernetes.plugins.{dotted_name}")
+        options = getattr(module, "ARGUMENT_SPEC", {})
+        if hasattr(module, "Arguments"):
+            options = _arguments.build_specification(module.Arguments)
         for name, spec in options.items():
             # Like kubectl, which needs this flag on every node that has a DaemonSet.
             if WAIVES.search(name) and name != "ignore_daemonsets":
@@ -104,7 +106,11 @@ def test_switch_of_a_module_takes_no_empty_value():
                         name,
                         value,
                     )
-    assert {("etcd_quorum", "force"), ("node", "delete_emptydir_data"), ("rotation", "accept_downtime")} <= checked
+    assert {
+        ("etcd_quorum", "force"),
+        ("node", "delete_emptydir_data"),
+        ("_rotation_step", "accept_downtime"),
+    } <= checked
 
 
 @pytest.mark.parametrize(

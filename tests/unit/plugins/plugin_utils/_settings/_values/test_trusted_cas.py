@@ -7,13 +7,12 @@ import json
 import ssl
 
 import pytest
-from ansible.errors import AnsibleFilterError
 
-from ansible_collections.quorate.kubernetes.plugins.filter.trust_inputs import trust_inputs
-from ansible_collections.quorate.kubernetes.plugins.filter.trusted_cas import trusted_cas
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _trust_store
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _trust
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _trusted_cas
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values._value_reader import VariableError
 from tests.company_root import make_ca
 
 FIRST = make_ca("Example Proxy, Inc.")
@@ -44,7 +43,7 @@ def make_leaf() -> str:
     ],
 )
 def test_each_notation_gives_the_same_files(value):
-    files = trusted_cas(value)
+    files = _trust.name_files(value)
     assert list(files.values()) == [SECOND, FIRST]
     assert [name[:-21] for name in files] == ["quorate-ca", "quorate-example-proxy"]
     assert all(_trust_store.FILE_NAME.fullmatch(name) for name in files)
@@ -52,12 +51,12 @@ def test_each_notation_gives_the_same_files(value):
 
 @pytest.mark.parametrize("value", [[], "", "[]", None])
 def test_without_cas_no_component_gets_a_file(value):
-    assert trust_inputs(value, "/etc/containerd") == []
+    assert _trust.list_inputs(value, "/etc/containerd") == []
 
 
 def test_renewed_ca_with_the_same_name_restarts_components():
     renewed = make_ca("Example Proxy, Inc.", days=5000)
-    assert trust_inputs([FIRST], "/etc/crio") != trust_inputs([renewed], "/etc/crio")
+    assert _trust.list_inputs([FIRST], "/etc/crio") != _trust.list_inputs([renewed], "/etc/crio")
 
 
 @pytest.mark.parametrize(
@@ -76,8 +75,8 @@ def test_renewed_ca_with_the_same_name_restarts_components():
     ],
 )
 def test_wrong_value_is_refused_without_being_shown(value, cause):
-    with pytest.raises(AnsibleFilterError, match=cause) as error:
-        trusted_cas(value)
+    with pytest.raises(VariableError, match=cause) as error:
+        _trust.name_files(value)
     assert "BEGIN" not in str(error.value)
 
 

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.action import builtin
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _builtin_modules, _step
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _journal
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim, _history
+from tests import tasks
 
 HOLDER = {"user": "anna", "machine": "laptop", "playbook": "site", "since": "09:15", "limit": "", "commit": "0123abc"}
 
@@ -91,9 +90,10 @@ def test_modules_with_the_same_effect_share_a_line_and_unknown_ones_are_listed()
     assert lines[1:3] == ["  changed files on m1, m2", "  changed later thing on m3"]
 
 
-def test_each_phrase_belongs_to_a_module():
-    modules = {path.stem for path in Path(builtin.__file__).parents[1].glob("modules/*.py")}
-    assert set(_history._PHRASES) <= {*modules, *builtin.ARGUMENT_SPEC["module"]["choices"]}
+def test_each_phrase_belongs_to_a_module_or_a_step():
+    modules = {path.stem for path in tasks.ROOT.glob("plugins/modules/*.py")}
+    steps = {_step.get_name(path.name) for path in tasks.ROOT.glob("plugins/plugin_utils/**/_*_step.py")}
+    assert set(_history._PHRASES) <= {*modules, *steps, *_builtin_modules.WITH_ACTION, *_builtin_modules.WITHOUT_ACTION}
 
 
 def test_run_is_listed_before_its_first_change_and_stays_if_a_module_is_interrupted():
