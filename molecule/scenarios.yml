@@ -48,6 +48,11 @@ lock_out:
   tier: long
   untimed: true
 
+team:
+  tier: long
+  binaries: [previous_kubernetes]
+  untimed: true
+
 clusters:
   tier: long
   binaries: [addons]

@@ -6,7 +6,7 @@
   import_playbook: stages/observe.yml
   vars:
     __cluster_needs: inventory
-    __cluster_playbook: {bans_nodes: true, ignores_maintenance: true}
+    __cluster_playbook: {bans_nodes: true, empties_hosts: true, ignores_maintenance: true}
     __cluster_purpose: "{{ 'report' if reset_force | default(false) | bool else 'reset' }}"
 
 - name: Ask for confirmation, and check that the rest of the cluster survives

@@ -1,7 +1,7 @@
 ---
 breaking_changes:
   - >-
-    remove - it bans the certificates of each node of the inventory, also of one that it resets. Commit ``expelled_hosts.txt`` afterwards.
+    remove - it bans the certificates of each node of the inventory, also of one that it resets.
     A host of the inventory can use the name again. Before a machine of a pool takes the name, lift the ban as ``docs/security.md`` says.
     To ban a host that you have removed earlier, add its line with ``removed`` to that file, and run ``site``.
   - >-

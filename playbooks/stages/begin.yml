@@ -27,19 +27,13 @@
   strategy: ansible.builtin.linear
   gather_facts: false
   any_errors_fatal: true
+  vars:
+    __cluster_refuses: unusable
   tasks:
-    - name: Take the run lock, if the run has waited for it
+    - name: Read the checkout again, and ask the masters
       ansible.builtin.include_role:
         name: quorate.kubernetes.cluster
         tasks_from: lock_again
-      when: lookup('quorate.kubernetes.plan', 'has_waited')
-
-    - name: Check the inventory again, including spares that have become members
-      ansible.builtin.include_role:
-        name: quorate.kubernetes.cluster
-        tasks_from: lock
-      vars:
-        __cluster_run: "{{ cluster_topology.run }}"
       when: lookup('quorate.kubernetes.plan', 'has_outdated_records')
 
     # If other records were outdated, the masters have been asked only now.

@@ -14,7 +14,7 @@ description:
   - A part that is not decided has no hosts. An unknown field is an error, also in a syntax check.
   - The field C(left_out) has the workers that have failed so far, and that the run goes on without. No other list has them.
   - The field C(has_outdated_records) is true if the cluster had newer records than the topology was computed from.
-  - The field C(has_waited) is true if the run has waited for another one, and has to take the run lock again.
+  - The field C(begins_again) is true if the run has waited for another one or has fetched C(pki), and has to take the run lock again.
   - The field C(answering_hosts) has the installed hosts that have answered when the run checked its checkout.
   - The field C(contact_report) has the lines that say why the run cannot log in to some hosts, and what helps.
   - The field C(run.earlier_hosts) has the hosts that come before this one, where a step or a play takes one after the other.
@@ -65,8 +65,8 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         if terms == ["has_outdated_records"]:
             return [_memory.read().is_outdated]
-        if terms == ["has_waited"]:
-            return [_memory.read().has_waited]
+        if terms == ["begins_again"]:
+            return [_memory.read().begins_again]
         if terms == ["answering_hosts"]:
             return [[report.host for report in _memory.read().reports if report.certificates]]
         if terms == ["contact_report"]:

@@ -14,7 +14,8 @@ description:
   - The task loops over the hosts that may be witnesses, and is delegated to each. A host is asked only if the answers so far leave a question open.
     In a healthy cluster that is one master, and one member if etcd has hosts of its own.
   - The last call decides. It fails if the inventory lacks masters or members, if C(pki) is older than the cluster, or if a pool's token is outdated.
-  - Nothing that a host returns becomes a key or a CA. It can make the run stop, and it tells the versions of a cluster that has no record of them.
+  - If C(pki) is missing or outdated, it first takes a copy that the masters confirm, also in check mode. Only a copy that the passphrase opens counts.
+  - Nothing else that a host returns becomes a key or a CA. It can make the run stop, and it tells the versions of a cluster that has no record of them.
 extends_documentation_fragment:
   - quorate.kubernetes._attributes.info_module
   - quorate.kubernetes._attributes.action

@@ -39,7 +39,9 @@ SUBJECTS = {
     "Upgrades and reboots": "upgrade_* reboot_* cluster_window_* cluster_accept_downtime maintenance_*",
     "Adopting a kubeadm cluster": "adopt_*",
     "Removing hosts": "remove_* reset_* cluster_lost_hosts cluster_start_empty",
-    "Teams and pipelines": "cluster_plan_* cluster_hooks cluster_history_length cluster_allow_outdated_checkout cluster_lock_* pki_allow_workspace",
+    "Teams and pipelines": (
+        "cluster_plan_* cluster_hooks cluster_history_length cluster_allow_outdated_checkout cluster_lock_* pki_allow_workspace pki_copy_on_masters"
+    ),
 }
 TEMPLATES = "*_template node_unit_templates"
 PLUMBING = "addons_flannel_store artifacts_state container_runtime_archives etcd_flannel workers_network_ready_path"

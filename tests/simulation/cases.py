@@ -50,7 +50,10 @@ CASES = {
     "new_master_from_older_pki": Case(f"{OLDER_PKI}; carl: add m2; carl: site --limit=m2", 0, long=True),
     "backup_from_older_pki": Case(f"{LOCAL}; anna: rotate_keys; bert: backup", 2, long=True),
     "backup_from_incomplete_pki": Case(
-        "masters=3; anna: backup; anna: delete encryption/keys.json; anna: delete etcd/ca.key; anna: backup", 2
+        "masters=3; anna: delete encryption/keys.json; anna: delete etcd/ca.key; anna: backup", 2
+    ),
+    "backup_from_incomplete_pki_beside_an_archive": Case(
+        "masters=3; anna: backup; anna: delete encryption/keys.json; anna: delete etcd/ca.key; anna: backup", 0
     ),
     "restore_with_older_keys_fails_early": Case(
         f"{OLDER_PKI}; m1: fill_disk; carl: restore restore_snapshot=first restore_older_keys=true; m1: free_disk; anna: site --check",

@@ -38,6 +38,8 @@ def _given(text: str) -> Sequence:
         found = steps.sequence(cases.CASES[text].text if text in cases.CASES else text)
     except ValueError as error:
         raise argparse.ArgumentTypeError(str(error)) from None
+    if found.setup.team:
+        raise argparse.ArgumentTypeError("Only tests.simulation.machine has a team.")
     for step in found.steps:
         if step.needs_machine:
             raise argparse.ArgumentTypeError(f"Only tests.simulation.machine can take the step '{step}'.")

@@ -29,6 +29,16 @@ Only the state machine takes these:
     NAME: set passphrase=N           the passphrase of the archives, which begins as 1
     NAME: rotate_passphrases         with all lower numbers as the former passphrases
     NAME: PLAYBOOK killed=write:N    the run is killed after its N-th write of a local file, a stored file or the records
+    NAME: kubeconfig pki_user=USER   here, this always revokes
+
+With team, which also needs the state machine, the checkouts are clones of one Git repository, and masters keep a copy of pki:
+
+    NAME: set password=N             a secret that site applies
+    NAME: pull                       commit its settings, and merge those of the repository
+    NAME: push                       commit all that Git shows, pull, and push
+    NAME: lose_pki                   delete the directory
+    storage: empty                   the backup storage loses all files
+    NAME: follow                     do what the refusal of its last run says, and repeat the run until it succeeds
 """
 
 from __future__ import annotations
@@ -38,6 +48,7 @@ import re
 
 FIRST = "anna"
 CHECKOUT_VERBS = ("copy", "copy_pki", "clone", "add", "add_member", "drop", "set", "delete", "update")
+TEAM_VERBS = ("pull", "push", "lose_pki", "follow")
 HOST_VERBS = ("stop", "start", "empty", "fill_disk", "free_disk")
 KILLED = "killed="
 STORAGE = "storage"
@@ -59,9 +70,11 @@ class Setup:
     remote: bool = False
     pool: bool = False
     events: bool = False
+    team: bool = False
 
     def __str__(self) -> str:
-        return f"masters={self.masters}" + " remote" * self.remote + " pool" * self.pool + " events" * self.events
+        options = [name for name in ("remote", "pool", "events", "team") if getattr(self, name)]
+        return " ".join([f"masters={self.masters}", *options])
 
     @property
     def members(self) -> list[str]:
@@ -79,7 +92,7 @@ class Step:
 
     @property
     def is_run(self) -> bool:
-        return self.verb not in (*CHECKOUT_VERBS, *HOST_VERBS)
+        return self.verb not in (*CHECKOUT_VERBS, *TEAM_VERBS, *HOST_VERBS)
 
     @property
     def command(self) -> tuple[str, ...]:
@@ -94,7 +107,7 @@ class Step:
     @property
     def needs_machine(self) -> bool:
         """Whether only the state machine can take this step."""
-        if self.verb == "rotate_passphrases" or self.value("passphrase"):
+        if self.verb in ("rotate_passphrases", *TEAM_VERBS) or self.value("passphrase"):
             return True
         return self.subject == STORAGE or self.value("killed").startswith(f"{WRITE}:")
 
@@ -125,8 +138,8 @@ def step(text: str) -> Step:
 
 def sequence(text: str) -> Sequence:
     head, *rest = text.strip().rstrip(";").split(";")
-    if not (found := re.fullmatch(r"masters=([135])( remote)?( pool)?( events)?", " ".join(head.split()))):
+    if not (found := re.fullmatch(r"masters=([135])( remote)?( pool)?( events)?( team)?", " ".join(head.split()))):
         raise ValueError(
-            f"'{head.strip()}' is no cluster. Begin with 'masters=1', 'masters=3' or 'masters=5', then 'remote', 'pool' and 'events' if wanted."
+            f"'{head.strip()}' is no cluster. Begin with 'masters=1', 'masters=3' or 'masters=5', then 'remote', 'pool', 'events' and 'team' if wanted."
         )
     return Sequence(Setup(int(found[1]), *map(bool, found.groups()[1:])), tuple(map(step, rest)))

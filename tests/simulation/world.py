@@ -86,6 +86,8 @@ class World(abc.ABC):
             **self._prepare(),
             "pki_archive_passphrase": keys.PASSPHRASE,
             "pki_archive_keep": 1,
+            # So that outdated checkouts stay outdated. The state machine also runs with the copy.
+            "pki_copy_on_masters": False,
             "cluster_remote_keep": 2,
         }
         if setup.remote:

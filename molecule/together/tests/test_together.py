@@ -372,7 +372,9 @@ def lacks_masters(folder):
 
 
 def has_old_keys(folder):
-    """A remote would update them."""
+    """A remote would update them, and so would an archive."""
+    for archive in folder.glob("snapshots/*.pki.vault"):
+        archive.unlink()
     shutil.rmtree(folder / "pki")
     shutil.copytree(BEFORE_ROTATION / "pki", folder / "pki")
     with edit(folder / SETTINGS) as settings:

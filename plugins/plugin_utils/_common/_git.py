@@ -24,7 +24,17 @@ HEADER = "# Added by quorate.kubernetes: secrets, and the state of this control 
 
 
 def run(directory: str, *arguments: str) -> str:
-    """Return the output of Git, or an empty text if it fails."""
+    """Return the output of Git as text. It is empty if Git fails."""
+    return read(directory, *arguments).decode("utf-8", "replace").strip()
+
+
+def list_paths(directory: str, command: str, *arguments: str) -> list[str]:
+    """Return the paths that a command of Git prints."""
+    return [os.fsdecode(path) for path in read(directory, command, "-z", *arguments).split(b"\0") if path]
+
+
+def read(directory: str, *arguments: str) -> bytes:
+    """Return the output of Git, or nothing if it fails."""
     try:
         result = subprocess.run(
             ["git", "--no-optional-locks", *arguments],
@@ -35,8 +45,13 @@ def run(directory: str, *arguments: str) -> str:
             check=True,
         )
     except (OSError, subprocess.SubprocessError):
-        return ""
-    return result.stdout.decode("utf-8", "replace").strip()
+        return b""
+    return result.stdout
+
+
+def is_tracked(directory: str, name: str) -> bool:
+    """Return whether Git has a file, or any file of a directory."""
+    return bool(run(directory, "ls-files", "--", f":(literal){name}"))
 
 
 def ignore(directory: str | os.PathLike[str], *patterns: str) -> None:
@@ -46,10 +61,13 @@ def ignore(directory: str | os.PathLike[str], *patterns: str) -> None:
     if not os.access(directory, os.W_OK):
         return
     try:
+        missing = _select_missing(patterns, _read_rules(path))
+        if not missing:
+            return
+        path, prefix = _find_rules_file(os.fspath(directory))
         text = _read_rules(path)
-        missing = [f"/{pattern}" for pattern in patterns if not _is_ignored(pattern, text.splitlines())]
-        if missing:
-            _append_rules(path, missing, old_text=text)
+        if missing := _select_missing([prefix + pattern for pattern in missing], text):
+            _append_rules(path, [f"/{pattern}" for pattern in missing], old_text=text)
     except OSError as error:
         Display().warning(
             f"Writing {path} failed: {error.strerror}. Git may not ignore {', '.join(patterns)} in this directory. "
@@ -70,9 +88,26 @@ def ignore_unless_tracked(path: str, *, files: Iterable[str]) -> None:
     """
     parent, name = os.path.split(os.path.realpath(path))
     if run(path, "ls-files", "--cached", "--", *files):
-        _remove_rule(os.path.join(parent, IGNORE_FILE), f"/{_escape(name)}")
+        for rules_file, prefix in {(os.path.join(parent, IGNORE_FILE), ""), _find_rules_file(parent)}:
+            _remove_rule(rules_file, f"/{prefix}{_escape(name)}")
     else:
         ignore(parent, _escape(name))
+
+
+def _find_rules_file(directory: str) -> tuple[str, str]:
+    """Return the file that takes the rules for a directory, and what their patterns begin with.
+
+    A changed .gitignore of the repository could make git pull fail. So its rules go to info/exclude of the clone.
+    """
+    path = os.path.join(directory, IGNORE_FILE)
+    if not os.path.exists(path) or not is_tracked(directory, IGNORE_FILE):
+        return path, ""
+    exclude_file = os.path.join(directory, run(directory, "rev-parse", "--git-path", "info/exclude"))
+    return exclude_file, _escape(run(directory, "rev-parse", "--show-prefix"))
+
+
+def _select_missing(patterns: Iterable[str], rules: str) -> list[str]:
+    return [pattern for pattern in patterns if not _is_ignored(pattern, rules.splitlines())]
 
 
 def _escape(name: str) -> str:
@@ -105,9 +140,10 @@ def _append_rules(path: str, rules: list[str], *, old_text: str) -> None:
         lines.append("")
     if HEADER not in old_text:
         lines.append(HEADER)
-    if not old_text:
+    if not old_text and os.path.basename(path) == IGNORE_FILE:
         # Each control node writes its own file. In version control, these would conflict.
         lines.append(f"/{IGNORE_FILE}")
+    os.makedirs(os.path.dirname(path), exist_ok=True)
     with open(path, "a", encoding="utf-8", errors="surrogateescape", opener=_open_without_link) as file:
         file.write("".join(f"{line}\n" for line in [*lines, *rules]))
 

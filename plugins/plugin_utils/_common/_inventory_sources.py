@@ -41,6 +41,12 @@ def is_read_as_inventory(directory: str, *, sources: Iterable[str]) -> bool:
     return False
 
 
+def make_hidden_path(directory: str) -> str:
+    """Return the path with a dot before its last name. Ansible never reads such a directory as inventory."""
+    parent, name = os.path.split(os.path.normpath(directory))
+    return os.path.join(parent, f".{name}")
+
+
 def check_snapshots(cluster_directory: str, *, sources: Iterable[str]) -> list[Problem]:
     """Refuse a command that has made Ansible read snapshots as inventory.
 

@@ -16,7 +16,6 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
 from ...module_utils._pki import _model
-from .._common import _local
 from .._common._facts import _cluster_topology, _observation
 from .._common._formats import _x509
 from .._settings._hosts import _expulsion
@@ -84,16 +83,12 @@ class Bans:
         """Add the missing lines to the record, so that they outlive the masters. Return a warning if there are any."""
         if not self.unrecorded or not self.directory:
             return []
-        outcome = "Their lines are added to it."
-        try:
-            if apply:
-                _inventory_records.add_expulsions(self.unrecorded, directory=self.directory)
-        except _local.LocalError:
-            outcome = "It cannot be written."
+        if apply:
+            _inventory_records.add_expulsions(self.unrecorded, directory=self.directory)
         names = ", ".join(ban.host for ban in self.unrecorded)
         return [
             f"The masters ban {names}, but {_expulsion.FILE} in {self.directory} does not say so. "
-            f"They stay banned. {outcome} {HOW_TO_LIFT}."
+            f"They stay banned. Their lines are added to it. {HOW_TO_LIFT}."
         ]
 
 

@@ -27,6 +27,7 @@ class Playbook:
     tests_canaries: bool = False  # whether it tests a canary that an earlier run has left, before other workers change
     keeps_etcd: bool = False  # whether the members of etcd stay as they are
     replaces_etcd: bool = False  # whether it replaces their data
+    empties_hosts: bool = False  # whether it deletes the cluster records from its hosts
     bans_nodes: bool = False  # whether it changes the masters also if the limit has only workers
     changes_passphrases: bool = False  # whether rotate_former_passphrases also open keys and archives
     lacks_pki: bool = False  # whether the cluster runs although its pki is missing or cannot be opened

@@ -27,6 +27,7 @@ from .._operations._addons import _checks as _addon_checks
 from .._plan._run import _decide, _run_plan
 from .._state import _checkout
 from .._state._lock import _run_lock, _waiting
+from .._state._records import _setting_files
 from . import _inventory_checks, _topology
 from ._model import GROUPS
 from ._run_settings import Arguments, RunSettings
@@ -58,7 +59,7 @@ def _check_and_begin(task: _base.Action, arguments: Arguments) -> dict[str, Any]
     if _is_second_playbook(variables.values(), run=arguments.run_id):
         return {"failed": True, "msg": SECOND_PLAYBOOK}
     # A later check of the same run would decrypt the same values again.
-    _vaulted_values.search(task, task.variables, hosts={} if arguments.run_id else variables)
+    looked_up = _vaulted_values.search(task, task.variables, hosts={} if arguments.run_id else variables)
 
     run = _checkout.read_settings(task, arguments, task.variables, variables=variables)
     if problems := run.problems or _check_copy(run):
@@ -67,6 +68,7 @@ def _check_and_begin(task: _base.Action, arguments: Arguments) -> dict[str, Any]
         _waiting.set_timeout(run.inventory.get_setting("cluster_lock_timeout"))
         # Before pki is read, which the other run may be changing.
         _waiting.give_way(run.state_directory, process=_ansible.get_ansible_pid())
+    _checkout.choose_written_records(run, check_mode=task.check_mode)
     remote = _checkout.fetch_from_backup_storage(run)
     if run.problems:
         return _build_failure(run.problems, hosts=hosts, arguments=arguments)
@@ -88,6 +90,7 @@ def _check_and_begin(task: _base.Action, arguments: Arguments) -> dict[str, Any]
             return {**result, "failed": True, "msg": other_run}
         directory.tidy()
     directory.remember()
+    _setting_files.save(run, looked_up=looked_up)
     return {**result, **_begin_run(run, remote)}
 
 

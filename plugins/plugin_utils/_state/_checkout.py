@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
+import os
 from collections.abc import Mapping
 from typing import Any
 
@@ -20,8 +22,18 @@ from .._settings._run_settings import Arguments, RunSettings
 from .._settings._variables import _expressions, _reader, _unread_sources
 from .._settings._versions import _versions
 from . import _state_directory
-from ._pki import _archive, _authority, _ca_check
-from ._records import _defaults_record, _files, _inventory_records, _memory, _pins, _version_record
+from ._pki import _authority, _ca_check, _key_sources
+from ._records import (
+    _applied,
+    _archived,
+    _defaults_record,
+    _files,
+    _inventory_records,
+    _memory,
+    _pins,
+    _unwritten,
+    _version_record,
+)
 from ._witness import _pki_summary
 
 
@@ -78,6 +90,15 @@ def read_settings(
     )
 
 
+def choose_written_records(run: RunSettings, *, check_mode: bool) -> None:
+    """A run that may take the records from all masters has to leave them on the control node, also in Git's files."""
+    resets_masters = run.playbook.empties_hosts and run.play_hosts.issuperset(run.inventory.masters)
+    if check_mode:
+        _unwritten.set_scope("none")
+    elif resets_masters or run.playbook.replaces_etcd:
+        _unwritten.set_scope("all")
+
+
 def fetch_from_backup_storage(run: RunSettings) -> Remote:
     """Update the directory of the cluster, and return the field C(remote) of the topology."""
     names = ("cluster_remote", "cluster_remote_settings", "cluster_remote_member_settings")
@@ -116,6 +137,7 @@ class ClusterDirectory:
         """Add the records to the inventory, and report what cannot be read."""
         run = self._run
         self._take_archived_records()
+        self._report_edits()
         self._add_host_records()
         self._add_cluster_records()
         run.report(_state_directory.check_pki_directory(run.parsed.settings, folder=self._path))
@@ -130,6 +152,7 @@ class ClusterDirectory:
         """Bring the records up to date with the inventory. The run must have the lock."""
         if self._store:
             _authority.keep_out_of_git(self._store.directory)
+        _files.keep_out_of_git(self._path)
         _inventory_records.forget_replacements(self._run.inventory, directory=self._path)
         _inventory_records.forget_expulsions(directory=self._path)
         _inventory_records.record_addresses(self._run.inventory, directory=self._path)
@@ -139,21 +162,35 @@ class ClusterDirectory:
         needs_addresses = self._run.arguments.needs_addresses
         with _memory.edit() as memory:
             memory.secrets = _memory.derive_secrets(self._store) if self._store else []
+            memory.setting_secrets = _applied.derive_secrets(self._store) if self._store else []
             memory.is_outdated = needs_addresses and any(_host_checks.check_addresses_are_known(self._run.inventory))
-            memory.has_waited = False
+            memory.begins_again = False
             memory.pki = _pki_summary.summarize(self._store) if self._store else _pki_summary.PkiSummary()
             memory.installed = _versions.infer_from_checksums(self._checksums)
 
     def _take_archived_records(self) -> None:
-        """Update the records from a key archive that the user has unpacked."""
+        """Update the records from a key archive that the user has unpacked. A restore also opens the newest one."""
+        run = self._run
         if not self._store:
             return
         try:
-            update = _files.update_from_archive(self._path, self._store.path(_archive.RECORDS_FILE))
+            run.warnings += _archived.take_unpacked(self._path, self._store)
+            if run.playbook.replaces_etcd and run.is_first_check and not run.makes_copy:
+                sources = _key_sources.KeySources(run.action._templar, run.task_vars, masters=run.inventory.masters)
+                run.warnings += _archived.take_newest(self._path, self._store, sources)
         except _local.LocalError as error:
-            self._run.report([Problem(place="pki", what=str(error), remedy="Correct that, and run again")])
-        else:
-            self._run.warnings += update.warnings
+            run.report([Problem(place="pki", what=str(error), remedy="Correct that, and run again")])
+
+    def _report_edits(self) -> None:
+        if not self._run.is_first_check:
+            return
+        # The records that cannot be read are reported next.
+        with contextlib.suppress(_local.LocalError):
+            self._run.warnings += [
+                f"{name} has an edit that the cluster may lack, or a change of an interrupted run. This run uses it. "
+                f"To take the copy of the cluster instead, delete {os.path.join(self._path, name)}."
+                for name in _files.list_edited(self._path)
+            ]
 
     def _add_host_records(self) -> None:
         """Add the replaced etcd members, the hosts that are expelled or out, and the detected addresses."""

@@ -9,6 +9,9 @@ pki_passphrase: ""
 # Whether a CI job or AWX may write CAs and keys to its workspace, although the cluster has no backup storage.
 pki_allow_workspace: false
 
+# Whether masters and etcd nodes keep an encrypted copy of the directory, which other control nodes fetch. It needs a passphrase.
+pki_copy_on_masters: true
+
 # Days that certificates and CAs are valid. With 0, the certificates of hosts last as long as their CA.
 # Those of an external signer and the kubeconfigs of administrators then last a year.
 pki_certificate_days: 0

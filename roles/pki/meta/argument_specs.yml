@@ -133,6 +133,12 @@ argument_specs:
           - Set it if the job saves O(pki_directory), or if the cluster is only a test.
         type: bool
         default: false
+      pki_copy_on_masters:
+        description:
+          - Whether masters and etcd nodes keep an encrypted copy of O(pki_directory), which other control nodes fetch.
+          - It needs a passphrase. With backup storage, or with the keys in Git, they keep none.
+        type: bool
+        default: true
       pki_key_type:
         description:
           - Type of new keys.

@@ -15,10 +15,10 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 from tests.simulation.invariants import Violation
-from tests.simulation.machine import invariants, model, playbooks
+from tests.simulation.machine import advice, invariants, model, playbooks, repository
 from tests.simulation.machine.run import Run
 from tests.simulation.machine.seams import Seams
-from tests.simulation.steps import FIRST, HOST_VERBS, STORAGE, Sequence, Setup, Step
+from tests.simulation.steps import FIRST, HOST_VERBS, STORAGE, TEAM_VERBS, Sequence, Setup, Step
 
 STEP_SECONDS = 10
 RAM_DISK = "/dev/shm"
@@ -48,6 +48,7 @@ class Machine:
         self._seams = seams
         self._oracle = invariants.Oracle(cluster)
         self.violations = self._oracle.violations
+        self._rotator = FIRST
         cluster.on_change = self._oracle.check_moment
 
     @property
@@ -56,10 +57,30 @@ class Machine:
         return Sequence(self.cluster.setup, tuple(entry.step for entry in self.log[1:]))
 
     def perform(self, step: Step) -> None:
+        if step.verb in TEAM_VERBS and not self.cluster.setup.team:
+            raise ImpossibleStep(step)
+        self.log.append(self._follow_advice(step) if step.verb == "follow" else self._take(step))
+
+    def _follow_advice(self, step: Step) -> LogEntry:
+        entry = self.log[-1]
+        if entry.step.subject != step.subject or not entry.step.is_run:
+            raise ImpossibleStep(step)
+        run = Step(step.subject, entry.step.verb, entry.step.command[1:])
+        messages = set()
+        while entry.ending == invariants.REFUSED and not self.violations:
+            way = advice.find_steps(entry.message, run=run, rotator=self._rotator)
+            if not way or entry.message in messages:
+                self.violations.append(Violation(14, f"this advice does not lead to the end: {entry.message}"))
+                break
+            messages.add(entry.message)
+            run = way[-1]
+            *_entries, entry = map(self._take, way)
+        return LogEntry(step, entry.ending, entry.message)
+
+    def _take(self, step: Step) -> LogEntry:
         self.cluster.time += STEP_SECONDS
         if step.verb in playbooks.PLAYBOOKS:
-            self.log.append(self._run(step))
-            return
+            return self._run(step)
         try:
             if step.subject == STORAGE:
                 self._change_storage(step)
@@ -67,19 +88,23 @@ class Machine:
                 self._change_hosts(step)
             elif step.verb in ("copy", "copy_pki", "clone"):
                 self._copy_checkout(step)
+            elif step.verb in ("pull", "push"):
+                getattr(repository, step.verb)(self.cluster.checkouts[step.subject])
             else:
                 self._edit_checkout(step)
+        except repository.PullFailed as error:
+            self.violations.append(Violation(12, f"git pull has failed: {error}"))
         except (LookupError, ValueError):
             raise ImpossibleStep(step) from None
         self._oracle.note_event(step)
-        self.log.append(LogEntry(step))
+        return LogEntry(step)
 
     def _run(self, step: Step) -> LogEntry:
         checkout = self.cluster.checkouts.get(step.subject)
         if not checkout or not _is_modelled(step, checkout.inventory):
             raise ImpossibleStep(step)
         run = Run(self.cluster, step)
-        self._seams.run = run
+        self._seams.begin(run)
         self.cluster.kill_after = step.kill_after
         self._oracle.begin_run(step)
         try:
@@ -94,12 +119,19 @@ class Machine:
         except Exception:
             self.violations.append(Violation(CRASH, traceback.format_exc()))
             return LogEntry(step, "crashed")
+        if step.verb.startswith("rotate") and entry.ending != invariants.REFUSED:
+            self._rotator = step.subject
         self._oracle.end_run(entry.ending, entry.message)
+        if step.verb == "status":
+            self._oracle.check_status(run.report or entry.message)
         return entry
 
     def _change_storage(self, step: Step) -> None:
         storage = self.cluster.storage
-        if step.verb == "copy_archive":
+        if step.verb == "empty":
+            storage.files.clear()
+            storage.last_sent_archive = b""
+        elif step.verb == "copy_archive":
             archives = sorted(name for name in storage.files if name.endswith(".vault"))
             number = 1 + sum(name.startswith("state/") for name in storage.files)
             storage.files[f"state/{number:06}-20260101T000000Z-0.vault"] = storage.files[archives[0]]
@@ -131,6 +163,9 @@ class Machine:
                 _link_tree(source.pki_directory, target.pki_directory)
         else:
             target = self.cluster.create_checkout(step.subject, source.inventory)
+            if self.cluster.setup.team:
+                repository.clone(target)
+                return
             if step.verb == "clone":
                 return
             _link_tree(source.directory, target.directory)
@@ -139,8 +174,11 @@ class Machine:
     def _edit_checkout(self, step: Step) -> None:
         checkout = self.cluster.checkouts[step.subject]
         inventory = checkout.inventory
-        argument = step.words[0]
-        if step.verb == "delete":
+        argument = "" if step.verb == "lose_pki" else step.words[0]
+        if step.verb == "lose_pki":
+            shutil.rmtree(checkout.pki_directory, ignore_errors=True)
+            checkout.pki = {}
+        elif step.verb == "delete":
             Path(checkout.pki_directory, argument).unlink(missing_ok=True)
             checkout.pki.pop(argument, None)
         elif step.verb == "drop":
@@ -151,10 +189,14 @@ class Machine:
         elif step.verb == "set" and step.value("passphrase"):
             passphrase = model.format_passphrase(int(step.value("passphrase")))
             checkout.inventory = dataclasses.replace(inventory, passphrase=passphrase)
+        elif step.verb == "set" and step.value("password"):
+            checkout.inventory = dataclasses.replace(inventory, password=int(step.value("password")))
         elif step.verb == "set":
             checkout.inventory = dataclasses.replace(inventory, token_version=int(step.value("token_version")))
         else:
             raise ImpossibleStep(step)
+        if self.cluster.setup.team:
+            repository.write_inventory(checkout)
 
 
 @contextlib.contextmanager
@@ -166,6 +208,8 @@ def start(setup: Setup) -> Iterator[Machine]:
         pytest.MonkeyPatch.context() as monkeypatch,
     ):
         cluster = model.Cluster(setup, directory)
+        if setup.team:
+            repository.create(cluster.checkouts[FIRST])
         seams = Seams(cluster)
         seams.install(monkeypatch)
         machine = Machine(cluster, seams)

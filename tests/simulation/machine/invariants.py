@@ -18,6 +18,14 @@ After each run:
    Nor does any archive ever have one together with a key that this checkout creates afterwards.
 10. After a rotate_all that was not interrupted, no master trusts a CA, key or token from before, and snapshots have new keys.
 
+With a team:
+
+11. No run but a restore brings back an earlier password.
+12. git pull never fails on a file that a run has written. engine.py checks this.
+13. After a run that has changed all hosts, no master accepts a person who was revoked.
+14. The first advice of each refusal is harmless, and leads to a run that succeeds. engine.py checks this.
+15. Checkouts with the same inventory get the same status from a cluster that runs.
+
 This file reads only the model, and calls no code of the collection.
 """
 
@@ -27,6 +35,8 @@ import functools
 import glob
 import json
 import os
+import re
+import time
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
@@ -41,7 +51,7 @@ FINISHED = "finished"
 KILLED = "killed"
 REFUSED = "refused"
 UNHEALTHY = "unhealthy"
-KEEPING_HOSTS = ("backup", "rotate_passphrases")
+KEEPING_HOSTS = ("backup", "kubeconfig", "rotate_passphrases", "status")
 
 
 class Oracle:
@@ -61,9 +71,15 @@ class Oracle:
         self._changed_passphrases: dict[str, str] = {}
         self._passphrases_of_keys: dict[str, str] = {}
         self._retired: set[bytes] = set()
+        # For each revoked person, the time and the CAs that had signed their files.
+        self._revoked: dict[str, tuple[str, set[str]]] = {}
+        self._statuses: dict[model.Inventory, tuple[str, str]] = {}
 
     def note_event(self, step: Step) -> None:
         """Take note of a step that is no run."""
+        self._statuses.clear()
+        if step.subject == STORAGE and step.verb == "empty":
+            self._current_checkouts.clear()
         if step.subject == STORAGE:
             return
         if step.subject not in self._cluster.checkouts:
@@ -85,6 +101,9 @@ class Oracle:
     def begin_run(self, step: Step) -> None:
         cluster = self._cluster
         self._step = step
+        self._password_before = cluster.password
+        if step.verb != "status":
+            self._statuses.clear()
         self._checkout = cluster.checkouts[step.subject]
         self._has_changed_hosts = False
         self._awaits_outage = step.verb == "restore"
@@ -112,6 +131,7 @@ class Oracle:
         self._check_backups()
         self._check_keys_were_kept()
         self._check_passphrases_of_keys()
+        self._check_team(ending)
         self._retired |= _list_retired(self._checkout)
         if ending == FINISHED and step.verb == "rotate_passphrases":
             self._check_passphrase_was_changed()
@@ -136,6 +156,30 @@ class Oracle:
             self._was_killed = ending == KILLED
         elif ending != REFUSED or self._has_changed_hosts or self._checkout.pki != self._pki_before:
             self._current_checkouts.clear()
+
+    def check_status(self, report: str) -> None:
+        name, earlier = self._statuses.setdefault(self._checkout.inventory, (self._step.subject, report))
+        if name != self._step.subject and report != earlier and self._cluster.ready_masters:
+            self._report(15, f"{name} has got '{earlier}', and {self._step.subject} '{report}'")
+
+    def _check_team(self, ending: str) -> None:
+        step = self._step
+        cluster = self._cluster
+        if cluster.password < self._password_before and step.verb != "restore":
+            self._report(11, f"the password {cluster.password} is back")
+        if ending != FINISHED:
+            return
+        if step.verb == "kubeconfig":
+            now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(cluster.time))
+            issuers = {_name_issuer(master.identities["kubernetes"]) for master in cluster.ready_masters}
+            self._revoked[step.value("pki_user")] = (now, issuers)
+        if step.verb in KEEPING_HOSTS or step.value("--limit"):
+            return
+        for master in cluster.ready_masters:
+            for user, (revoked_at, issuers) in self._revoked.items():
+                times = re.findall(rf"user/(?:{user}|\*) revoked at (\S+),", master.api_server.authorization)
+                if issuers & self._list_trusted(master) and max(times, default="") < revoked_at:
+                    self._report(13, f"{master.name} accepts {user} again")
 
     def _report(self, invariant: int, text: str) -> None:
         if all(violation.invariant != invariant for violation in self.violations):

@@ -7,6 +7,7 @@ import marshal
 import os
 import re
 import shutil
+import uuid
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
@@ -113,6 +114,7 @@ class Inventory:
     workers: tuple[str, ...] = ("w1",)
     token_version: int = 1
     passphrase: str = format_passphrase(1)
+    password: int = 1
 
     def without(self, names: set[str]) -> Inventory:
         masters = tuple(name for name in self.masters if name not in names)
@@ -129,6 +131,11 @@ class Checkout:
         self.snapshot_directory = f"{directory}/snapshots"
         self.inventory = inventory
         self.pki: dict[str, bytes] = {}
+        self.machine = uuid.uuid4().hex
+
+    def reload_pki(self) -> None:
+        paths = [path for path in Path(self.pki_directory).rglob("[!.]*") if path.is_file()]
+        self.pki = {str(path.relative_to(self.pki_directory)): path.read_bytes() for path in paths}
 
     def list_backups(self, suffix: str) -> list[str]:
         """Return the paths of its snapshots or archives, the oldest first."""
@@ -214,6 +221,7 @@ class Cluster:
     """Everything that outlives a run.
 
     Attributes:
+        password: The one that site has applied.
         nodes: The hosts that have joined, and were not removed.
         snapshots: What etcd had at the time of each snapshot, by the name of the file.
         good_backups: The names of the snapshots that a run has recorded as a backup with keys.
@@ -226,6 +234,7 @@ class Cluster:
         self.directory = directory
         self.time = float(START_TIME)
         self.hosts = {name: Host(name) for name in (*setup.members, "w1")}
+        self.password = 0
         self.nodes: set[str] = set()
         self.etcd = Etcd()
         self.storage = Storage(lambda: self.count_change(WRITE))

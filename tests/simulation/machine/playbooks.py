@@ -15,7 +15,9 @@ from pathlib import Path
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model as _pool_model
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._base import Refused
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _bans
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifacts import _cache
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
     _backup_check_step,
     _restore_source_step,
@@ -25,15 +27,20 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _authorities_action,
     _authority,
+    _key_sources,
     _passphrases_step,
     _pki_archive_step,
     _pool_secrets,
     _rotation_step,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
+    _access_record_step,
+    _archived,
     _cluster_records_step,
     _files,
     _inventory_records,
+    _revision,
+    _unwritten,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import (
     _remote_snapshot_step,
@@ -65,6 +72,24 @@ def site(run: Run) -> None:
     _require_healthy_cluster(run)
     _prepare(run)
     _apply(run)
+    _unlock(run)
+
+
+def status(run: Run) -> None:
+    run.begin("report")
+    findings = sorted(finding.category for finding in run.memory.findings)
+    run.report = f"findings: {findings}, bans: {sorted(run.topology['expelled'].values())}"
+
+
+def kubeconfig(run: Run) -> None:
+    """Revoke a person, as with pki_user_revoke=true."""
+    run.begin("upkeep")
+    _require_healthy_cluster(run)
+    options = {"user": run.step.value("pki_user"), "pki_directory": run.checkout.pki_directory}
+    run.call(_access_record_step, state="revoked", **options)
+    authorization = _render_authorization(run, run.open_pki())
+    for master in run.cluster.ready_masters:
+        run.cluster.change_host(master, api_server=dataclasses.replace(master.api_server, authorization=authorization))
     _unlock(run)
 
 
@@ -141,6 +166,8 @@ def remove(run: Run) -> None:
 
 def restore(run: Run) -> None:
     cluster = run.cluster
+    _unwritten.set_scope("all")
+    _archived.take_newest(run.checkout.directory, run.open_pki(), _key_sources.KeySources(None, {}, masters=[]))
     run.begin("restore")
     saved = run.checkout.list_backups(".db") or ["none.db"]
     choices = {"first": saved[0], "last": saved[-1], "latest": "latest"}
@@ -152,14 +179,14 @@ def restore(run: Run) -> None:
         "older_keys": run.wants_older_keys,
         "confirmed": True,
     }
-    # Ansible would have deleted it after the last run.
-    Path(cluster.directory, _restore_source_step.RESULT_FILE).unlink(missing_ok=True)
     snapshot = run.call(_restore_source_step, snapshot=choices[run.step.value("restore_snapshot")], **options)[
         "snapshot"
     ]
     _require_reachable_hosts(run)
     if len(run.masters) < cluster.setup.masters:
         raise Unhealthy("The model cannot change the members of etcd.")
+    access = {"path": snapshot, "pki_directory": run.checkout.pki_directory, "has_quorum": cluster.has_quorum}
+    run.call(_access_record_step, state="restored", **access)
     _prepare(run)
     prepared = run.call(_restore_source_step, snapshot=snapshot, state="prepared", **options)["path"]
 
@@ -183,6 +210,8 @@ def restore(run: Run) -> None:
 PLAYBOOKS = {
     "site": site,
     "backup": backup,
+    "kubeconfig": kubeconfig,
+    "status": status,
     "rotate_ca": rotate,
     "rotate_keys": rotate,
     "rotate_all": rotate,
@@ -213,6 +242,8 @@ def _prepare(run: Run) -> None:
         allow_workspace=True,
         restores=run.step.verb == "restore",
     )
+    if run.cluster.setup.team:
+        _pin_program(run)
     _send_state(run, required="pki")
     run.call(_cluster_records_step)
     store = run.open_pki()
@@ -230,6 +261,13 @@ def _prepare(run: Run) -> None:
                 issued[ca] = _issue_certificate(store, ca)
             identities[ca] = Identity(issued[ca], issuer, bundles[ca])
         run.cluster.change_host(host, identities=identities)
+
+
+def _pin_program(run: Run) -> None:
+    """Each password comes with a program, so that runs write to a file of Git."""
+    cache = _cache.ArtifactCache(str(_run_folder.path("cache")))
+    checksum_file = _cache.ChecksumFile(f"{run.checkout.directory}/{_revision.PINS}", cache)
+    checksum_file.add({f"program/{run.inventory.password}/amd64/program": "0" * 64})
 
 
 def _issue_certificate(store: _authority.AuthorityStore, ca: str) -> str:
@@ -251,6 +289,7 @@ def _apply(run: Run) -> None:
         cluster.change_host(host, is_installed=True, balanced=run.inventory.masters)
     if not run.masters:
         return
+    cluster.password = run.inventory.password
     if not cluster.etcd.secret:
         _write_secret(run)
     cluster.change_etcd(root_bundle=run.masters[0].identities["kubernetes"].bundle)
@@ -265,12 +304,11 @@ def _apply(run: Run) -> None:
 
 def _start_api_servers(run: Run, store: _authority.AuthorityStore) -> None:
     """Start those that are down, and then restart the others one at a time."""
-    bans = _bans.find(run.variables, store)
     api_server = ApiServer(
         signing_key=store.read_service_account_key(),
         public_keys=store.read_service_account_public_keys(),
         encryption_keys=tuple(key["name"] for key in store.read_encryption_entries()),
-        authorization="".join(f"# {line}\n" for line in bans.lines.values()),
+        authorization=_render_authorization(run, store),
     )
     pool_record = _pool_secrets.render_record(store, run.topology["pools"]) if run.cluster.setup.pool else ""
     for master in sorted(run.masters, key=lambda host: host.api_server is not None):
@@ -281,6 +319,11 @@ def _start_api_servers(run: Run, store: _authority.AuthorityStore) -> None:
         if run.cluster.etcd.key_name not in ("", *api_server.encryption_keys):
             run.cluster.change_host(master, api_server=former or api_server)
             raise Refused(f"The API server of {master.name} cannot decrypt the Secrets.")
+
+
+def _render_authorization(run: Run, store: _authority.AuthorityStore) -> str:
+    lines = [f"# {line}" for line in _bans.find(run.variables, store).lines.values()]
+    return "\n".join([*lines, "kind: AuthorizationConfiguration"])
 
 
 def _require_other_api_servers(run: Run, master: Host) -> None:
@@ -357,4 +400,4 @@ def _unlock(run: Run) -> None:
     if run.cluster.setup.remote:
         run.call(_cluster_records_step)
         _send_state(run, required="all")
-    run.call(_cluster_records_step)
+    run.call(_cluster_records_step, finished=True)

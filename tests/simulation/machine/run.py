@@ -13,7 +13,11 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._host
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim, _cluster_lock_step
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority, _pool_secrets
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _inventory_records, _memory
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
+    _applied,
+    _inventory_records,
+    _memory,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _remote_state, _state
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import (
     _host_report,
@@ -51,6 +55,9 @@ class Lock:
         """Return no host, because none has to be waited for."""
         return []
 
+    def is_offer_safe(self) -> bool:
+        return True
+
     def has_seen_offer(self, _host: str) -> bool:
         return True
 
@@ -70,12 +77,25 @@ class Run:
             self.former_passphrases = [format_passphrase(number) for number in range(1, int(self.passphrase))]
         self.memory = _memory.Memory()
         self.lock = Lock(cluster, self.memory)
+        self.report = ""
+        self.holder = {"user": step.subject, "machine": self.checkout.machine, "playbook": step.verb, "since": "now"}
+        self.settings = {
+            "cluster_remote": cluster.setup.remote,
+            "pki_archive_directory": self.checkout.snapshot_directory,
+            "pki_archive_passphrase": self.passphrase,
+            "pki_copy_on_masters": cluster.setup.team,
+        }
 
         names = [*self.inventory.masters, *self.inventory.workers]
         limit = step.names("--limit") or names
         self.hosts = [cluster.hosts[name] for name in names if name in limit]
         self.masters = [host for host in self.hosts if host.is_master]
-        self.plan = SimpleNamespace(cluster=SimpleNamespace(witnesses=names), decided=())
+        self.plan = SimpleNamespace(
+            cluster=SimpleNamespace(witnesses=names),
+            survey=SimpleNamespace(hosts=limit),
+            # Only then does a run record what it applies.
+            decided=("programs",) if cluster.setup.team else (),
+        )
         self.topology = self._build_topology(names)
         self.variables = {
             "cluster_topology": self.topology,
@@ -106,11 +126,20 @@ class Run:
         if self.memory.is_outdated:
             self._read_checkout()
         self.ask_witnesses(purpose)
+        if self.memory.begins_again:
+            self.begin(purpose)
         self.observe()
+
+    def begin_again(self) -> None:
+        """The run has fetched pki."""
+        self.checkout.reload_pki()
+        self.memory = _memory.Memory(begins_again=True)
+        self.lock = Lock(self.cluster, self.memory)
 
     def ask_witnesses(self, purpose: str, *, again: bool = False) -> None:
         all_nodes = self.step.verb in ("rotate_ca", "rotate_all")
         options = {"again": again, "older_keys": self.wants_older_keys, "all_nodes": all_nodes}
+        options["applies_settings"] = self.cluster.setup.team and purpose == "change"
         for name in self.plan.cluster.witnesses:
             with mock.patch.object(_witness_action, "_fetch_report", self._build_report):
                 if self.call(_witness_action, host=name, purpose=purpose, **options)["enough"]:
@@ -133,7 +162,7 @@ class Run:
             "name": "kubernetes",
             "directory": self.checkout.directory,
             "inventory_directory": self.checkout.directory,
-            "hosts": {name: {"name": name, "address": name} for name in names},
+            "hosts": {name: {"name": name, "address": name, "kinds": []} for name in names},
             "in_use": names,
             "nodes": names,
             "masters": list(self.inventory.masters),
@@ -157,6 +186,8 @@ class Run:
         self.topology["expelled"] = {ban.host: str(ban) for ban in bans}
         store = self.open_pki()
         self.memory.is_outdated = False
+        self.memory.begins_again = False
+        self.memory.setting_secrets = _applied.derive_secrets(store)
         self.memory.secrets = _memory.derive_secrets(store)
         self.memory.pki = _pki_summary.summarize(store)
 
@@ -170,6 +201,7 @@ class Run:
             other_passphrases=self.former_passphrases,
             owner=owner,
             older_keys=self.wants_older_keys,
+            take_over=bool(self.step.value("cluster_remote_take_over")),
         )
         remote = {"path": state.storage.path, "owner": owner, "snapshot": "", "problem": "", "has_newer_keys": False}
         try:

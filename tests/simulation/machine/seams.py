@@ -7,33 +7,42 @@ import datetime
 import functools
 import marshal
 import os
+import shutil
 import time
 from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _arguments, _local
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _ansible, _arguments, _git, _local
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _cipher, _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _run_folder
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import _encryption
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._plan._run import _run_plan
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _lock_directory, _run_lock
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import (
+    _cluster_lock_step,
+    _holder,
+    _lock_directory,
+    _run_lock,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _archive,
     _generations,
+    _key_sources,
     _passphrases,
     _rotation_progress,
     _rotation_repair,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
+    _applied,
     _defaults_record,
     _memory,
+    _setting_files,
     _version_record,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote import _client, _state_plan
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _pki_summary
-from tests.simulation.machine import model
+from tests.simulation.machine import model, repository
 from tests.simulation.machine.run import Run
 from tests.simulation.steps import WRITE
 
@@ -44,12 +53,18 @@ def always(value: object) -> Callable:
 
 
 class Seams:
-    """The replacements for one cluster. Set C(run) before each run."""
+    """The replacements for one cluster. Call L(begin) before each run."""
 
     run: Run
 
     def __init__(self, cluster: model.Cluster) -> None:
         self._cluster = cluster
+        self._run_folder = Path(cluster.directory, "run")
+
+    def begin(self, run: Run) -> None:
+        self.run = run
+        shutil.rmtree(self._run_folder, ignore_errors=True)
+        self._run_folder.mkdir()
 
     def install(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self._replace_ansible(monkeypatch)
@@ -65,7 +80,16 @@ class Seams:
         monkeypatch.setattr(_memory, "edit", lambda: contextlib.nullcontext(self.run.memory))
         monkeypatch.setattr(_lock_directory, "get_current", lambda: self.run.lock)
         monkeypatch.setattr(_run_plan, "load", lambda: self.run.plan)
-        monkeypatch.setattr(_run_folder, "path", lambda name: Path(self._cluster.directory, name))
+        monkeypatch.setattr(_run_folder, "path", self._run_folder.joinpath)
+        monkeypatch.setattr(_memory, "begin_again", lambda: self.run.begin_again())
+        monkeypatch.setattr(_cluster_lock_step, "end_claims", always(None))
+        monkeypatch.setattr(_key_sources.KeySources, "read_setting", lambda _self, name: self.run.settings.get(name))
+        monkeypatch.setattr(_holder, "describe_run", lambda _variables: self.run.holder)
+        monkeypatch.setattr(
+            _setting_files, "load", lambda: _setting_files.SettingFiles(self.run.checkout.directory, repository.FILES)
+        )
+        if not self._cluster.setup.team:
+            monkeypatch.setattr(_git, "read", always(b""))
 
     def _replace_clock(self, monkeypatch: pytest.MonkeyPatch) -> None:
         create_ca = _x509.make_authority
@@ -89,10 +113,12 @@ class Seams:
         monkeypatch.setattr(_archive, "unpack", lambda content, **_options: marshal.loads(content))  # noqa: S302
         monkeypatch.setattr(_ansible, "create_vault", model.Vault)
         monkeypatch.setattr(_passphrases, "HASH_ROUNDS", 1)
+        monkeypatch.setattr(_cipher, "SCRYPT_COST", 2)
 
     def _leave_out_other_subjects(self, monkeypatch: pytest.MonkeyPatch) -> None:
         """The model has no versions and no size, and its processes always run with the files of their host."""
         monkeypatch.setattr(_version_record, "reconcile_versions", always(()))
+        monkeypatch.setattr(_version_record, "record", always(None))
         monkeypatch.setattr(_defaults_record, "record", lambda *_arguments, **_options: [])
         monkeypatch.setattr(_rotation_progress, "find_outdated_hosts", always({}))
         monkeypatch.setattr(_rotation_repair, "find_cut_off_processes", always(()))
@@ -101,13 +127,15 @@ class Seams:
         """These still run, but only once for the same input."""
 
         def by_pki(store):
-            return store.directory, frozenset(self.run.checkout.pki.items())
+            is_own = store.directory == self.run.checkout.pki_directory
+            return (store.directory, frozenset(self.run.checkout.pki.items())) if is_own else object()
 
         def by_files(files, *_arguments, **_options):
             return frozenset(files.items())
 
         monkeypatch.setattr(_pki_summary, "summarize", _cache(_pki_summary.summarize, key=by_pki))
         monkeypatch.setattr(_memory, "derive_secrets", _cache(_memory.derive_secrets, key=by_pki))
+        monkeypatch.setattr(_applied, "derive_secrets", _cache(_applied.derive_secrets, key=by_pki))
         monkeypatch.setattr(_generations, "read_generations", _cache(_generations.read_generations, key=by_files))
         hash_parts = _cache(_state_plan.hash_parts, key=by_files)
         monkeypatch.setattr(_state_plan, "hash_parts", lambda files: dict(hash_parts(files)))

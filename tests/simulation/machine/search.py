@@ -8,7 +8,7 @@ import random
 import shlex
 from collections.abc import Iterable, Iterator
 
-from tests.simulation.machine import engine, generator
+from tests.simulation.machine import engine, generator, team_generator
 from tests.simulation.machine.engine import Machine
 from tests.simulation.steps import Sequence, Step
 
@@ -18,8 +18,10 @@ SEQUENCE_STEPS = 50
 
 def run_seed(seed: int) -> Machine:
     rng = random.Random(seed)  # noqa: S311
-    with engine.start(generator.draw_setup(rng)) as machine:
-        _perform(machine, itertools.islice(generator.StepGenerator(rng, machine), SEQUENCE_STEPS))
+    # Real Git is slow, so only each tenth seed has a team.
+    source = generator if seed % 10 else team_generator
+    with engine.start(source.draw_setup(rng)) as machine:
+        _perform(machine, itertools.islice(source.StepGenerator(rng, machine), SEQUENCE_STEPS))
     return machine
 
 
@@ -93,6 +95,6 @@ def describe(machine: Machine) -> str:
     lines.extend(f"breaks {violation}" for violation in machine.violations)
     text = shlex.quote(str(machine.sequence))
     lines.append(f"Replay it: {COMMAND} --replay {text}")
-    if not any(step.needs_machine for step in machine.sequence.steps):
+    if not machine.cluster.setup.team and not any(step.needs_machine for step in machine.sequence.steps):
         lines.append("The real playbooks take the same text: leave out '.machine'.")
     return "\n".join(lines)

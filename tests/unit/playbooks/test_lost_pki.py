@@ -79,7 +79,9 @@ def test_killed_recovery_goes_on_and_keeps_keys_and_defaults(cluster):
     assert killed.code < 0, killed.output[-3000:]
     for secret in (former.read_encryption_keys()[0]["secret"], former.read_service_account_key().splitlines()[1]):
         assert secret not in killed.output
-    assert "rotate_ignore_outdated_clients=true" in cluster.playbook("rotate_ca", *BEGIN).ok().output
+    repeated = cluster.playbook("rotate_ca", *BEGIN).ok().output
+    assert "rotate_ignore_outdated_clients=true" in repeated
+    assert "- The keys of the CAs" in repeated
     assert cluster.playbook("site").ok().changed == []
     cluster.playbook("rotate_ca", *FINISH).ok()
     assert_recovered(cluster, former)

@@ -45,7 +45,7 @@ def test_clone_gets_the_pins_of_the_cluster_and_adds_its_own(built, clone):
     clone.add_workers(1)
     assert removed.split()[0] in clone.playbook("site", "--check").output
     program.write_text(original)
-    assert (clone.inventory / PINS).read_text() == "".join([*kept, removed])
+    assert not (clone.inventory / PINS).exists()
 
     (clone.inventory / PINS).write_text("".join([*kept, removed, f"{'0' * 64}  other/1.0.0/amd64/other\n"]))
     clone.playbook("site", "--limit=w0001").ok()

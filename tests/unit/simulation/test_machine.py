@@ -38,6 +38,7 @@ def test_seed_and_text_give_the_same_runs():
     "name",
     [
         "backup_from_incomplete_pki",
+        "backup_from_incomplete_pki_beside_an_archive",
         "backup_from_older_pki",
         "disaster_after_a_rotation",
         "disaster_without_the_signing_key",

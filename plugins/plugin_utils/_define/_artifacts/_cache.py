@@ -27,7 +27,7 @@ from ....module_utils._artifacts import _compression, _plan
 from ....module_utils._host import _files
 from ..._common import _local
 from ..._settings import _record
-from ..._state._records import _pins
+from ..._state._records import _pins, _unwritten
 
 BLOCK_SIZE = 1 << 20
 
@@ -258,9 +258,14 @@ class ChecksumFile:
                 return
             text = _pins.format_lock({**pinned, **additions})
             text = _record.preserve_comments(text, of=self._read_text())
-            write_text(self.path, text, mode=0o644)
+            if _unwritten.takes(self.path):
+                _unwritten.save(self.path, text)
+            else:
+                write_text(self.path, text, mode=0o644)
 
     def _read_text(self) -> str:
+        if text := _unwritten.read(self.path):
+            return text
         try:
             return _local.decode_text(_local.read_limited(self.path))
         except FileNotFoundError:

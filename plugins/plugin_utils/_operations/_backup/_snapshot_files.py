@@ -74,17 +74,11 @@ def explain_unsafe_directory(directory: str) -> str:
     )
 
 
-def make_hidden_path(directory: str) -> str:
-    """Return the path with a dot before its last name. Ansible never reads such a directory as inventory."""
-    parent, name = os.path.split(os.path.normpath(directory))
-    return os.path.join(parent, f".{name}")
-
-
 def choose_safe_directory(directory: str, *, sources: Iterable[str]) -> str:
     """Replace a default directory by a hidden one if Ansible would read it as inventory. Keep any other directory."""
     is_default = os.path.basename(os.path.normpath(directory)) in DEFAULT_DIRECTORIES
     if is_default and _inventory_sources.is_read_as_inventory(directory, sources=sources):
-        return make_hidden_path(directory)
+        return _inventory_sources.make_hidden_path(directory)
     return directory
 
 

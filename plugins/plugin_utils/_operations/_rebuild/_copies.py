@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: refuses to rebuild a pki of which the control node has a copy.
+"""Private to quorate.kubernetes: refuses to rebuild a pki of which the control node or the masters have a copy.
 
 The backup storage needs no check here: each run has fetched its pki before, or has stopped.
 """
@@ -14,7 +14,7 @@ from pathlib import Path
 from ....module_utils._pki import _model
 from ..._common import _local
 from ..._common._formats import _x509
-from ..._state._pki import _archive, _authority, _authority_apply, _generations, _rotation
+from ..._state._pki import _archive, _authority, _authority_apply, _generations, _key_copy, _rotation
 from ._agreement import ClusterKeys
 
 LOCKED = "Correct {variable}. If the passphrase is lost, set a new one, and run with -e rotate_lost=passphrase."
@@ -63,11 +63,21 @@ def refuse_archives(
             continue
         if signing_key.public_key() == keys.signing_keys[0].public_key():
             raise _authority.AuthorityError(
-                f"{path} has a copy of pki. Unpack it as in docs/recover.md#the-control-node-is-lost, and run site. "
-                "If that refuses it as outdated, move both away."
+                f"{path} has a copy of pki. Run site, which takes it, or unpack it as in "
+                "docs/recover.md#the-control-node-is-lost. If site refuses it as outdated, move both away."
             )
     if locked and not is_passphrase_lost:
         raise _authority.AuthorityError(locked[0])
+
+
+def refuse_copy_of_masters(copy: _key_copy.KeyCopy, keys: ClusterKeys, *, passphrases: Iterable[str]) -> None:
+    """Fail if the records of the cluster have the keys of the CAs."""
+    files = _key_copy.decrypt(copy, filter(None, passphrases))
+    if files and _is_current(files, keys):
+        raise _authority.AuthorityError(
+            "The masters have a copy of pki, so nothing is lost. Run site, which takes it. "
+            "To replace the CAs afterwards, run rotate_ca without rotate_lost."
+        )
 
 
 def _is_current(files: _generations.Files, keys: ClusterKeys) -> bool:

@@ -17,7 +17,7 @@ from typing import Any, Literal
 from ....module_utils import _diff
 from ....module_utils._problem import show_hosts
 from ..._action import _base
-from ..._common import _ansible
+from ..._common import _ansible, _local
 from ..._common._arguments import LocalPath, Secret
 from ..._common._facts import _cluster_topology
 from ..._common._formats import _x509
@@ -30,6 +30,7 @@ from ..._state._remote._state import REPLACED_DIRECTORY
 from .._backup import _snapshot_files
 from . import _copies, _directory, _master_files
 
+LOSSES_FILE = "lost.txt"
 REGISTERED_VARIABLE = "__rotate_master_keys"
 ERRORS = (_authority.AuthorityError, _x509.X509Error, OSError)
 
@@ -55,6 +56,9 @@ class Arguments:
 def run(task: _base.Action, arguments: Arguments) -> dict[str, Any]:
     store = _authority.AuthorityStore(arguments.pki_directory, arguments.passphrase)
     if _copies.is_being_recovered(store):
+        # The run that has rebuilt it may have been killed before anybody has read its list.
+        report = _local.decode_text(store.read(LOSSES_FILE) or b"")
+        task.display.display(f"An earlier run has rebuilt {store.directory} from the masters. {report}")
         return {"plan": [], "lost": []}
     try:
         pki = _check(store, arguments, task.variables)
@@ -75,6 +79,7 @@ def run(task: _base.Action, arguments: Arguments) -> dict[str, Any]:
     update = _files.update(cluster_directory, pki.document.records, source="the cluster")
     with _staging.create_store(store.directory, arguments.passphrase) as staging:
         pki.fill(staging, settings)
+        _local.write_private(staging.path(LOSSES_FILE), report.encode())
         plan = _keep_remains(task, store.directory)
     plan.append(f"rebuild {store.directory} from the masters")
     task.notes.add(kind="folder", name=store.directory, action="write", details=plan, host=_journal.CONTROL_NODE)
@@ -106,6 +111,8 @@ def _check(store: _authority.AuthorityStore, arguments: Arguments, task_vars: di
     _copies.refuse_directory(store, is_passphrase_lost=is_passphrase_lost)
     topology = _cluster_topology.get_topology(task_vars)
     pki = _directory.RebuiltPki.from_masters(_read_answers(topology["masters"], task_vars["hostvars"]))
+    passphrases = [arguments.passphrase, arguments.archive_passphrase]
+    _copies.refuse_copy_of_masters(pki.document.key_copy, pki.keys, passphrases=passphrases)
     sources = task_vars.get("ansible_inventory_sources") or []
     directories = {
         arguments.archive_directory,

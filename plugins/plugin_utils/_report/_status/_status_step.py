@@ -186,7 +186,7 @@ def _list_backup_files(backup_directory: str | None) -> list[str]:
     if not backup_directory:
         return []
     file_names = []
-    for directory in (backup_directory, _snapshot_files.make_hidden_path(backup_directory)):
+    for directory in (backup_directory, _inventory_sources.make_hidden_path(backup_directory)):
         if os.path.isdir(directory):
             file_names.extend(os.listdir(directory))
     return file_names

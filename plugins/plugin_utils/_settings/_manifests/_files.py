@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import glob
 import os
 import stat
@@ -49,6 +50,13 @@ def read_files(entries: Iterable[str], *, directory: str, loader: Any, result: R
                 yield _read_file(os.path.join(directory, name), loader, name=strip_unprintable(name))
             except ManifestReadError as error:
                 result.add_problem(strip_unprintable(name), error.what, error.remedy)
+
+
+def list_paths(entries: Iterable[str], *, directory: str) -> Iterator[str]:
+    """Yield the files that some paths and patterns name. Only L(read_files) reports a wrong entry."""
+    for entry in entries:
+        with contextlib.suppress(ManifestReadError):
+            yield from (os.path.join(directory, name) for name in _list_files(entry, directory))
 
 
 def _list_files(entry: str, directory: str) -> list[str]:

@@ -80,7 +80,7 @@ class Templates:
 
     def text(self, name: str) -> str:
         """Render a template with the variables of the task."""
-        path = self._find_path(name)
+        path = self.find_path(name)
         content = _local.decode_text(_local.read_limited(self._action._loader.get_real_file(path)))
         if PRIVATE_KEY in content:
             raise AnsibleActionFail(
@@ -97,21 +97,21 @@ class Templates:
     def has(self, name: str) -> bool:
         """Return whether a template with this name or path exists."""
         try:
-            return os.path.isfile(self._find_path(name))
+            return os.path.isfile(self.find_path(name))
         except AnsibleError:
             return False
 
     def source(self, name: str) -> str:
         """Return the text of a template as it is written; empty if it does not exist or cannot be read."""
         try:
-            path = self._action._loader.get_real_file(self._find_path(name))
+            path = self._action._loader.get_real_file(self.find_path(name))
             return _local.decode_text(_local.read_limited(path))
         except (AnsibleError, _local.LocalError, OSError):
             return ""
 
     def is_own(self, name: str) -> bool:
         """Return whether this is a template of the collection."""
-        return _is_own(self._find_path(name))
+        return _is_own(self.find_path(name))
 
     def _render(self, templar: Any, text: str, variables: dict[str, Any]) -> str:
         templar.available_variables = variables
@@ -126,7 +126,7 @@ class Templates:
         search_path += [str(ROLES), "/"]
         return self._action._templar.copy_with_new_env(searchpath=search_path)
 
-    def _find_path(self, name: str) -> str:
+    def find_path(self, name: str) -> str:
         try:
             return _ansible.find_template(self._action, name, search_path=self._search_path)
         except AnsibleError:

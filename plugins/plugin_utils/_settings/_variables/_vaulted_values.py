@@ -36,8 +36,11 @@ _FILE_LOOKUP = re.compile(
 )
 
 
-def search(action: Any, task_vars: Mapping[str, Any], *, hosts: Mapping[str, Mapping[str, Any]]) -> None:
-    """Hide the vaulted texts in the variables of a task for the rest of the run, and those in the raw ones of hosts."""
+def search(action: Any, task_vars: Mapping[str, Any], *, hosts: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
+    """Hide the vaulted texts in the variables of a task for the rest of the run, and those in the raw ones of hosts.
+
+    Return the files that these variables look up, each with one such variable.
+    """
     finder = _Finder(action, task_vars)
     for variables in hosts.values():
         finder.search(variables)
@@ -51,6 +54,7 @@ def search(action: Any, task_vars: Mapping[str, Any], *, hosts: Mapping[str, Map
     finder.search(task_vars)
     if finder.has_met_vault or _ansible.has_vault_password():
         _vaulted.add(finder.texts)
+    return finder.looked_up
 
 
 def list_texts(data: Any) -> Iterator[str]:
@@ -88,22 +92,33 @@ class _Finder:
         texts: what it has found.
         has_met_vault: whether any value is encrypted, also if the run cannot decrypt it.
         reads_other_hosts: whether an expression names C(hostvars).
+        looked_up: the files of lookups, each with a variable that reads it.
     """
 
     def __init__(self, action: Any, task_vars: Mapping[str, Any]) -> None:
         self._action = action
         self._task_vars = task_vars
         self._seen: dict[int, Any] = {}
-        self._read_files: set[str] = set()
-        self._paths_of_each_host: set[str] = set()
+        self._paths_of_each_host: dict[str, str] = {}
+        self.looked_up: dict[str, str] = {}
         self.texts: set[str] = set()
         self.has_met_vault = False
         self.reads_other_hosts = False
 
     def search(self, variables: Mapping[str, Any]) -> None:
-        written = [value for name, value in variables.items() if _is_written_by_user(name, value)]
-        paths = set()
-        for value in _list_new_values(written, seen=self._seen):
+        paths = {}
+        for name, value in variables.items():
+            if id(value) not in self._seen and _is_written_by_user(name, value):
+                paths.update(dict.fromkeys(self._search_value(value), name))
+
+        self._paths_of_each_host.update({path: name for path, name in paths.items() if "inventory_hostname" in path})
+        for path, name in (paths | self._paths_of_each_host).items():
+            self._search_looked_up_file(path, variables, name=name)
+
+    def _search_value(self, data: Any) -> list[str]:
+        """Collect the vaulted texts of a variable. Return the expressions for the files that it looks up."""
+        paths = []
+        for value in _list_new_values(data, seen=self._seen):
             if _ansible.is_encrypted_value(value):
                 self.has_met_vault = True
                 # What the run cannot decrypt, it cannot show.
@@ -117,10 +132,8 @@ class _Finder:
             # Only the user's own expressions may be evaluated, and no text from a host.
             if _ansible.is_trusted_template(value):
                 self.reads_other_hosts |= "hostvars" in value
-                paths.update(_FILE_LOOKUP.findall(value))
-        self._paths_of_each_host.update(path for path in paths if "inventory_hostname" in path)
-        for path in paths | self._paths_of_each_host:
-            self._search_looked_up_file(path, variables)
+                paths += _FILE_LOOKUP.findall(value)
+        return paths
 
     def search_toml_inventories(self) -> None:
         """Ansible does not note the origin of their values."""
@@ -130,15 +143,17 @@ class _Finder:
                 with contextlib.suppress(AnsibleError, tomllib.TOMLDecodeError):
                     self.texts.update(list_texts(tomllib.loads(self._action._loader.get_text_file_contents(source))))
 
-    def _search_looked_up_file(self, expression: str, variables: Mapping[str, Any]) -> None:
+    def _search_looked_up_file(self, expression: str, variables: Mapping[str, Any], *, name: str) -> None:
         loader = self._action._loader
         evaluator = _expressions.Evaluator(self._action._templar, {**self._task_vars, **variables})
         with contextlib.suppress(AnsibleError, _expressions.ExpressionError):
-            name = evaluator.evaluate(trust_as_template("{{ " + expression + " }}")).value
+            file = evaluator.evaluate(trust_as_template("{{ " + expression + " }}")).value
             search_path = self._task_vars.get("ansible_search_path") or []
-            path = loader.path_dwim_relative_stack(list(search_path), "files", str(name))
-            if path not in self._read_files and os.path.isfile(path) and _may_be_encrypted(path):
-                self._read_files.add(path)
+            path = loader.path_dwim_relative_stack(list(search_path), "files", str(file))
+            if path in self.looked_up or not os.path.isfile(path):
+                return
+            self.looked_up[path] = name
+            if _may_be_encrypted(path):
                 self.has_met_vault = True
                 self._add_decrypted(str(loader.get_text_file_contents(path)))
 

@@ -30,6 +30,7 @@ from ..._common._facts import _cluster_topology
 from ..._plan._run import _run_plan
 from ..._settings._hosts import _maintenance
 from ..._settings._variables import _expressions
+from .._pki import _key_copy
 from .._records import _cluster_records_step, _document, _files, _memory
 from . import _claim, _history, _holder, _lock_directory, _renewer, _run_lock, _ssh_key, _waiting
 from ._lock_directory import LockDirectory
@@ -139,7 +140,7 @@ def _read_records(task: _host_action.HostAction, arguments: Arguments) -> dict[s
     memory = _memory.read()
     # A run stores new records on every host that it reaches, so a majority of hosts with records is enough.
     already_read = set(memory.with_records).intersection(lock_hosts)
-    if not memory.secrets or 2 * len(already_read) > len(lock_hosts):
+    if 2 * len(already_read) > len(lock_hosts):
         return {"enough": True}
     if host in memory.with_records or host in memory.silent:
         return {"enough": False}
@@ -168,11 +169,12 @@ def _update_records(task: _host_action.HostAction, answer: _claim.Answer, argume
             memory.unfinished[host] = list(answer.unfinished)
         elif answer.records:
             memory.unverified.append(host)
+            memory.key_copies += _key_copy.find_in_document(answer.records)
     if update.changed:
-        message = f"{host} has a newer {', '.join(update.changed)}. {directory} is up to date now."
+        message = f"{host} has a newer {', '.join(update.changed)} than {directory}."
         if not arguments.update:
-            raise _base.Refused(f"{message} Nothing else was changed. Run again.")
-        task.display.display(message)
+            raise _base.Refused(f"{message} Nothing was changed. Run again.")
+        task.display.display(f"{message} The run uses it.")
     return {"warnings": update.warnings} if update.warnings else {}
 
 
@@ -203,11 +205,11 @@ def _wait_for_claim(task: _host_action.HostAction, claim: _claim.Claim, *, host:
 
 def _give_way(task: _host_action.HostAction, lock: LockDirectory, claim: _claim.Claim) -> None:
     """Give back what this run has of the lock, and wait for the other run. The playbook then begins again."""
-    _end_claims(lock)
+    end_claims(lock)
     directory = _cluster_topology.get_topology(task.variables)["directory"]
     _run_lock.release(Path(directory), process=_ansible.get_ansible_pid())
     _waiting.wait_for_host(lambda: _run_script(task, _claim.build_script(claim, "look"), remembers=False))
-    _memory.forget_after_wait()
+    _memory.begin_again()
 
 
 def _run_script(
@@ -241,10 +243,10 @@ def _release(task: _host_action.HostAction, lock: LockDirectory) -> None:
         plan = _run_plan.load()
         left = plan.postponed.hosts if plan.cluster.has_window else ()
         lock.finish(absent=sorted({*absent, *left}), has_window_ended=bool(left))
-    _end_claims(lock)
+    end_claims(lock)
 
 
-def _end_claims(lock: LockDirectory) -> None:
+def end_claims(lock: LockDirectory) -> None:
     """Have the renewers release their claims."""
     with contextlib.ExitStack() as stack:
         paths = [lock.get_renewer_file(host) for host in lock.find_held_hosts()]

@@ -42,6 +42,7 @@ def find_problems(store: _authority.AuthorityStore | None) -> list[Problem]:
         return []
     remedy = (
         "Correct pki_passphrase or the file, or restore the directory from a backup. "
+        "If a colleague has changed the passphrase, move the directory away, and get the new one as on a new control node. "
         "To change the passphrase, or to finish a change, run rotate_passphrases with rotate_former_passphrases. "
         "If the passphrase is lost, run rotate_ca with -e rotate_lost=passphrase: see docs/backup.md#a-passphrase-is-lost"
     )

@@ -115,6 +115,12 @@ def find_outdated(ours: PkiGenerations, theirs: PkiGenerations, *, seen: Collect
     return reasons
 
 
+def are_of_same_cluster(ours: PkiGenerations, theirs: PkiGenerations) -> bool:
+    """Return whether two copies have had a CA in common."""
+    names = ours.generations.keys() & theirs.generations.keys() & set(_model.AUTHORITIES)
+    return any(ours.generations[name].known & theirs.generations[name].known for name in names)
+
+
 def can_replace(new: Files, old: Files, passphrase: str) -> bool:
     """Return whether a copy is as complete and as new as another, and decrypts all snapshots that the other does."""
     for name in (_authority.ENCRYPTION_KEYS, _authority.FORMER_ENCRYPTION_KEYS):

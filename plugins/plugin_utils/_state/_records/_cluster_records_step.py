@@ -4,7 +4,7 @@
 """Private to quorate.kubernetes: the step to store the records of a cluster on its masters and etcd members.
 
 These are the replaced members, expelled hosts, hosts in maintenance, found addresses, versions and pinned checksums,
-the stage of a rotation, and the times of the last backup and drill. They go to the hosts on which the run holds the run
+the stage of a rotation, a copy of pki, and the times of the last backup and drill. They go to the hosts on which the run holds the run
 lock. The step cluster_lock reads them at the start of a run. The versions of the run are recorded once it has fetched
 all binaries.
 
@@ -24,7 +24,6 @@ from ....module_utils._host._host import wait_until
 from ....module_utils._names import to_node_name
 from ....module_utils._problem import show_hosts
 from ..._action import _base
-from ..._common import _local
 from ..._common._arguments import LocalPath
 from ..._common._facts import _cluster_topology
 from ..._define import _bans
@@ -32,7 +31,7 @@ from ..._plan._run import _model, _run_plan
 from ..._settings import _record
 from ..._settings._hosts import _expulsion
 from .._lock import _lock_directory, _renewer
-from .._pki import _authority
+from .._pki import _authority, _key_copy, _key_sources
 from .._witness import _former_cluster
 from . import _applied, _document, _files, _inventory_records, _memory, _version_record, _volume_times
 
@@ -88,15 +87,11 @@ def _record_bans(task: _base.Action, arguments: Arguments) -> dict[str, Any]:
         store=_authority.AuthorityStore(arguments.pki_directory),
     )
     bans = _expulsion.parse("\n".join(lines))
-    warnings = []
-    try:
-        if bans and not task.check_mode:
-            _inventory_records.add_expulsions(bans, directory=directory)
-    except _local.LocalError as error:
-        warnings.append(f"Only the masters get the new bans: {error}")
+    if bans and not task.check_mode:
+        _inventory_records.add_expulsions(bans, directory=directory)
     plan = [f"ban the certificates of {ban.host}" for ban in bans]
     diff = _diff.format_plan(plan)
-    return {"changed": bool(plan), "plan": plan, "diff": diff, "lines": lines, "warnings": warnings}
+    return {"changed": bool(plan), "plan": plan, "diff": diff, "lines": lines}
 
 
 def _store(task: _base.Action, arguments: Arguments) -> list[str]:
@@ -121,7 +116,17 @@ def _store(task: _base.Action, arguments: Arguments) -> list[str]:
             # Certificates come next.
             document = _document.with_rejoined(document, map(to_node_name, topology["hosts"]))
         if memory.checkout and has_binaries:
-            document = dataclasses.replace(document, applied=_applied.apply(memory.checkout, over=document.applied))
+            applied = _applied.apply(memory.checkout, over=document.applied, secrets=memory.setting_secrets)
+            document = dataclasses.replace(document, applied=applied)
+        if memory.checked:
+            key_copy = _key_copy.update(
+                document.key_copy,
+                _key_sources.KeySources(task.templar, task.variables, masters=topology["masters"]),
+                pki=memory.pki.directory,
+                passphrase_change=document.passphrases["change"],
+                renews=arguments.backup != "none",
+            )
+            document = dataclasses.replace(document, key_copy=key_copy)
         memory.document = _with_backup_and_drill(document, arguments)
 
     lock.offer(memory.sign_document(), replaces_foreign=memory.checked)
@@ -163,10 +168,9 @@ def _update_build_permit(directory: str, *, is_finished: bool) -> None:
 def _collect_records(topology: _cluster_topology.Topology) -> dict[str, str]:
     """Record the versions of this run, and return the text of each record of the control node."""
     plan = _run_plan.load()
-    unwritten = {}
     if _has_binaries(plan):
-        unwritten = _version_record.record(topology, hosts=set(plan.survey.hosts))
-    return {**_files.advance(topology["directory"]), **unwritten}
+        _version_record.record(topology, hosts=set(plan.survey.hosts))
+    return _files.advance(topology["directory"])
 
 
 def _with_backup_and_drill(document: _document.Document, arguments: Arguments) -> _document.Document:

@@ -18,6 +18,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, NotRequired, TypedDict
 
 from ..._settings._hosts import _expulsion
+from .._pki import _key_copy
 from . import _access, _applied, _revision
 
 
@@ -81,6 +82,7 @@ class Document:
     applied: _applied.Applied | None = None
     access: _access.Access = dataclasses.field(default_factory=dict)
     rejoined: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    key_copy: _key_copy.KeyCopy = dataclasses.field(default_factory=_key_copy.create_empty)
 
 
 def merge(*documents: Document) -> Document:
@@ -107,6 +109,7 @@ def merge(*documents: Document) -> Document:
         applied=max(all_applied, key=lambda applied: applied["number"], default=None),
         access=_access.merge(document.access for document in documents),
         rejoined=dict(rejoined),
+        key_copy=max(documents, key=lambda document: document.key_copy["number"]).key_copy,
     )
 
 

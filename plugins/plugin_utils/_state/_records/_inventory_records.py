@@ -127,7 +127,6 @@ def read_checksums(path: str) -> dict[str, str]:
     A run that installs something refuses a damaged file later, before any change. The others go on.
     """
     try:
-        content = _local.read(path) if path else None
-        return _pins.parse_lock(_local.decode_text(content or b""), path)
+        return _pins.parse_lock(_files.read_path(path), path) if path else {}
     except (_local.LocalError, ArtifactError):
         return {}

@@ -16,7 +16,7 @@ from collections.abc import Iterator
 
 from ....module_utils._problem import ERROR, Finding
 from ..._common._run_files import _run_folder
-from .._pki import _authority, _rotation
+from .._pki import _authority, _key_copy, _rotation
 from .._witness import _host_report, _pki_summary
 from . import _applied, _document
 
@@ -28,13 +28,15 @@ class Memory:
     Attributes:
         secrets: The secrets that verify a document, derived from the key for tokens and from the former one. Empty if
             there are no keys yet.
+        setting_secrets: The secrets that encrypt the digests of the settings. No host can derive them.
         document: The documents of the hosts, merged.
         with_records: The hosts that have returned a document with a valid signature.
         unfinished: What each of these hosts says about runs that have ended early. Only a run without the lock asks.
         unverified: The hosts that have returned another document.
+        key_copies: The copies of pki in those documents. Only the passphrase vouches for them.
         silent: The hosts that have not answered, each with the reason.
         is_outdated: Whether the topology has to be computed again, because it lacks addresses or records have changed.
-        has_waited: Whether the run has given its claims back to wait for another run, and has to take the lock again.
+        begins_again: Whether the run has given its claims back, because it has waited for another run or fetched pki.
         pki: The CAs and keys in pki_directory.
         reports: What hosts have answered to the module witness.
         validated_run: The ID of the claim under which the checkout was validated.
@@ -50,13 +52,15 @@ class Memory:
     """
 
     secrets: list[str] = dataclasses.field(default_factory=list)
+    setting_secrets: list[str] = dataclasses.field(default_factory=list)
     document: _document.Document = dataclasses.field(default_factory=_document.Document)
     with_records: list[str] = dataclasses.field(default_factory=list)
     unfinished: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     unverified: list[str] = dataclasses.field(default_factory=list)
+    key_copies: list[_key_copy.KeyCopy] = dataclasses.field(default_factory=list)
     silent: dict[str, str] = dataclasses.field(default_factory=dict)
     is_outdated: bool = False
-    has_waited: bool = False
+    begins_again: bool = False
     pki: _pki_summary.PkiSummary = dataclasses.field(default_factory=_pki_summary.PkiSummary)
     reports: list[_host_report.HostReport] = dataclasses.field(default_factory=list)
     validated_run: str = ""
@@ -95,14 +99,15 @@ def refresh_pki(store: _authority.AuthorityStore) -> None:
     """Note what the run itself has changed in pki. The CAs of a new cluster are current from now on."""
     with edit() as memory:
         memory.secrets = derive_secrets(store)
+        memory.setting_secrets = _applied.derive_secrets(store)
         memory.pki = _pki_summary.summarize(store)
         if memory.hosts_are_empty:
             memory.checked = True
 
 
-def forget_after_wait() -> None:
-    """Forget what the hosts have said before the run has waited for another one."""
-    _write(Memory(is_outdated=True, has_waited=True))
+def begin_again() -> None:
+    """Forget what the hosts have said, and have the stage begin read the checkout and take the lock again."""
+    _write(Memory(is_outdated=True, begins_again=True))
 
 
 def merge_signed(offered: str, stored: str) -> str:

@@ -1,68 +1,82 @@
 # Copyright: (c) 2026, quorate.kubernetes contributors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Private to quorate.kubernetes: reads a digest of each setting in the files of an inventory.
+"""Private to quorate.kubernetes: computes a digest of each setting in the files of an inventory.
 
 The files are read as they are written, without Ansible. So extra variables and the results of expressions do not count.
+A digest would confirm a guessed password, so it must not leave the control node unencrypted.
 """
 
 from __future__ import annotations
 
-import glob
 import hashlib
 import os
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 import yaml
 
-from ....module_utils._redaction import is_secret_name
 from ..._common import _local
+from . import _setting_files
 
-PATTERNS = ("*.yml", "*.yaml", "*.ini", "hosts", "hosts.json", "group_vars/**", "host_vars/**")
 SEPARATOR = ": "
 """Between the file and the keys in the name of a setting."""
 
 _LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
-def read(directory: str) -> dict[str, str]:
-    """Return the digests by names such as "group_vars/all.yml: workers_kubelet_config.maxPods".
-
-    A file without YAML keys, such as an encrypted one, is one setting.
-    """
+def read(files: _setting_files.SettingFiles) -> dict[str, str]:
+    """Return the digests by names such as "group_vars/all.yml: workers_kubelet_config.maxPods"."""
     digests = {}
-    for pattern in PATTERNS:
-        for file in glob.glob(pattern, root_dir=directory, recursive=True):
-            path = os.path.join(directory, file)
-            if file.endswith("~") or not os.path.isfile(path):
-                continue
-            text = _local.decode_text(_local.read(path) or b"")
-            for keys, value in _list_settings(text):
-                digests[f"{file}{SEPARATOR}{keys}" if keys else file] = hashlib.sha256(value.encode()).hexdigest()[:8]
+    for file in files.with_variables:
+        digests.update(hash_variables(file, _read_file(files.directory, file), personal=files.personal))
+    for file in files.others:
+        digests.update(hash_file(file, _read_file(files.directory, file)))
     return digests
 
 
-def _list_settings(text: str) -> list[tuple[str, str]]:
+def hash_file(file: str, content: bytes) -> dict[str, str]:
+    """Take a whole file as one setting."""
+    return {file: _hash(_local.decode_text(content))} if content else {}
+
+
+def hash_variables(file: str, content: bytes, *, personal: Collection[str]) -> dict[str, str]:
+    """Take each value as a setting. A file without YAML keys, such as an encrypted one, is one setting."""
     try:
-        root = yaml.compose(text, Loader=_LOADER)
+        root = yaml.compose(_local.decode_text(content), Loader=_LOADER)
         if isinstance(root, yaml.MappingNode):
-            return list(_walk(root, path=[], seen=set()))
+            settings = _walk(root, path=[], personal=personal, seen=set())
+            return {f"{file}{SEPARATOR}{keys}": _hash(value) for keys, value in settings}
     except (yaml.YAMLError, RecursionError):
-        return [("", text)]
-    return [("", text)] if root else []
+        return hash_file(file, content)
+    return hash_file(file, content) if root else {}
 
 
-def _walk(mapping: yaml.MappingNode, *, path: list[str], seen: set[int]) -> Iterator[tuple[str, str]]:
+def _read_file(directory: str, file: str) -> bytes:
+    """The task that needs a file reports that it cannot be read."""
+    try:
+        return _local.read(os.path.join(directory, file)) or b""
+    except _local.LocalError:
+        return b""
+
+
+def _hash(value: str) -> str:
+    return hashlib.sha256(value.encode()).hexdigest()[:8]
+
+
+def _walk(
+    mapping: yaml.MappingNode, *, path: list[str], personal: Collection[str], seen: set[int]
+) -> Iterator[tuple[str, str]]:
     """Yield the keys and the text of each value. An alias is not expanded again."""
     seen.add(id(mapping))
     for key, value in mapping.value:
         name = str(key.value)
-        # Each operator may log in differently, and a host could guess a password from its digest.
-        if name.startswith("ansible_") or is_secret_name(name) or id(value) in seen:
-            continue
         keys = [*path, name]
+        if path[-1:] == ["hosts"]:
+            yield ".".join(keys), "a host of this group"
+        if _setting_files.is_personal(name, personal) or id(value) in seen:
+            continue
         if isinstance(value, yaml.MappingNode):
-            yield from _walk(value, path=keys, seen=seen)
+            yield from _walk(value, path=keys, personal=personal, seen=seen)
         elif isinstance(value, yaml.SequenceNode):
             seen.add(id(value))
             yield ".".join(keys), yaml.serialize(value, canonical=True)

@@ -16,7 +16,7 @@ from ..._settings import _record
 from ..._settings._model import Inventory
 from ..._settings._versions import _trial, _versions
 from ..._settings._versions._versions import FILE, KUBERNETES
-from . import _files, _memory, _revision
+from . import _files, _memory
 
 CLUSTER_VERSION = "cluster_version"
 UPGRADE_ONLY = "upgrade_only"
@@ -28,7 +28,7 @@ def with_versions(
     """Add the versions that the inventory does not name. C(hosts) are those within the limit of the run."""
     memory = _memory.read()
     try:
-        recorded = _versions.parse(_read_newest(directory, memory)) or memory.versions
+        recorded = _versions.parse(_files.read(directory, FILE)) or memory.versions
     except (_local.LocalError, _record.RecordError) as error:
         remedy = f"Correct the file, or delete it, and the run takes the copy that the cluster has: {directory}"
         return inventory, [Problem(place="all hosts", what=str(error), remedy=remedy)]
@@ -84,19 +84,12 @@ def _check_package_names(packages: Sequence[str]) -> Iterator[Problem]:
             yield Problem(place="all hosts", what=what, remedy=f"Choose from {', '.join(_version.PACKAGES)}")
 
 
-def _read_newest(directory: str, memory: _memory.Memory) -> str:
-    """Return the text of the record. The directory may be read-only, and so have an older one than the cluster."""
-    ours = _files.read(directory, FILE)
-    theirs = memory.document.records.get(FILE)
-    return _revision.update(FILE, ours=ours, theirs=theirs) if theirs else ours
-
-
 def reconcile_versions(topology: Topology, memory: _memory.Memory, *, restores: bool = False) -> list[str]:
     """Mark the topology as outdated if the cluster has other versions than the run has assumed. Return warnings.
 
     A cluster without a record gets its versions from the reports of its hosts.
     """
-    recorded = _versions.parse(_read_newest(topology["directory"], memory))
+    recorded = _versions.parse(_files.read(topology["directory"], FILE))
     if recorded:
         if recorded != topology["recorded_versions"]:
             memory.is_outdated = True
@@ -154,14 +147,14 @@ def _list_observed_versions(topology: Topology, memory: _memory.Memory) -> list[
     return observed
 
 
-def record(topology: Topology, *, hosts: Collection[str]) -> dict[str, str]:
-    """Write the versions of a run on these hosts. If the directory is read-only, return the record for the cluster."""
+def record(topology: Topology, *, hosts: Collection[str]) -> None:
+    """Write the versions of a run on these hosts."""
     trial = topology["trial"]
     if trial["refusals"]:
         # The preflight lets a repair without masters pass. Its versions must not end the trial.
-        return {}
+        return
     directory = topology["directory"]
-    old_text = _read_newest(directory, _memory.read())
+    old_text = _files.read(directory, FILE)
     old_versions = _versions.parse(old_text)
     # Unused packages are left out, so one that is turned on later begins with the default of that time.
     packages = {*old_versions, *topology["packages"]}
@@ -172,13 +165,5 @@ def record(topology: Topology, *, hosts: Collection[str]) -> dict[str, str]:
     members_in_run = [name in hosts for name in topology["etcd"]]
     versions = _versions.update_record(recorded, chosen, masters=masters_in_run, members=members_in_run)
     versions = _trial.update_record(versions, before=old_versions, request=trial["request"], version=trial["version"])
-    if versions == old_versions or not directory:
-        return {}
-
-    edited_text = _record.preserve_comments(_versions.render(versions), of=old_text)
-    text = _revision.advance(edited_text)
-    try:
-        _local.write_private(f"{directory}/{FILE}", text.encode())
-    except _local.LocalError:
-        return {FILE: text}
-    return {}
+    if versions != old_versions and directory:
+        _files.write(directory, FILE, _versions.render(versions))

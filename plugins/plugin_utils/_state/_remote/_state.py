@@ -228,7 +228,7 @@ class State:
         if last_seen and last_seen not in names and not self.take_over:
             raise _client.Unavailable(
                 f"{self.storage.path} no longer has {last_seen}. Mount it, or bring its files back. "
-                "If they are lost, run backup with -e cluster_remote_take_over=true."
+                "If they are lost, add -e cluster_remote_take_over=true to this command, and run backup afterwards."
             )
         return names
 
@@ -417,11 +417,7 @@ class State:
 
     def _read_local_files(self) -> dict[str, bytes]:
         """Return pki and the records, by their paths in an archive."""
-        records = {}
-        for name in _revision.SUBJECTS:
-            content = _local.read(str(self.directory / name))
-            if content is not None:
-                records[name] = content
+        records = {name: text.encode() for name, text in _records.read_all(str(self.directory)).items()}
         pki_files = {f"{PKI}/{name}": content for name, content in _archive.read_directory(str(self.pki)).items()}
         return {**pki_files, **records}
 

@@ -17,7 +17,6 @@ from collections.abc import Iterable
 from ....module_utils import _timestamp
 from ..._common import _git, _local
 from ..._common._facts._cluster_topology import Topology
-from ..._settings._versions import _versions
 
 PERMIT_FILE = ".quorate-build"
 PERMIT_TEXT = (
@@ -27,14 +26,14 @@ PERMIT_TEXT = (
 
 @dataclasses.dataclass(frozen=True)
 class Traces:
-    """The paths of the newest C(snapshot) and of the C(record) of the versions. Each is empty if there is none."""
+    """The paths of the newest C(snapshot) and of a C(record). Each is empty if there is none."""
 
     snapshot: str = ""
     record: str = ""
 
 
-def find_traces(topology: Topology, *, snapshot_directories: Iterable[str]) -> Traces:
-    """Return what a cluster has left, unless it was given up on purpose."""
+def find_traces(topology: Topology, *, snapshot_directories: Iterable[str], record: str) -> Traces:
+    """Return what a cluster has left, unless it was given up on purpose. C(record) is the path of one, or empty."""
     directory = topology["directory"]
     saved_at, snapshot = max(
         ((_parse_time(path), path) for path in _list_snapshots(topology, snapshot_directories)), default=(0.0, "")
@@ -43,8 +42,7 @@ def find_traces(topology: Topology, *, snapshot_directories: Iterable[str]) -> T
         # A later snapshot shows that another control node has built a cluster since.
         if directory and os.path.getmtime(os.path.join(directory, PERMIT_FILE)) >= saved_at:
             return Traces()
-    record = os.path.join(directory, _versions.FILE)
-    return Traces(snapshot=snapshot if saved_at else "", record=record if directory and os.path.exists(record) else "")
+    return Traces(snapshot=snapshot if saved_at else "", record=record)
 
 
 def _list_snapshots(topology: Topology, directories: Iterable[str]) -> list[str]:

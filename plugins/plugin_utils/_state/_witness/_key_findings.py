@@ -24,32 +24,34 @@ from ._categories import Category
 from ._host_report import HostReport
 from ._pki_summary import PkiSummary
 
-REBUILD = "run the playbook rotate_ca with -e rotate_lost=pki -e rotate_until=add"
-UPDATE_PKI = (
-    "Update your copy of the directory from Git, from the person who ran the last rotation, "
-    f"or from the newest backup archive. If no such copy exists, move the directory away, and {REBUILD}"
+GET_PKI = (
+    "If your team has a pki_passphrase or pki_archive_passphrase, set it, and the run fetches the keys. "
+    "Otherwise get the directory from Git, from the person who ran the last rotation, or from the newest backup archive"
 )
+REBUILD = (
+    "Only if no copy is left, move the directory away, and run the playbook rotate_ca with -e rotate_lost=pki "
+    "-e rotate_until=add. That replaces the CAs, and keeps Secrets and workloads: see docs/recover.md#pki-is-lost"
+)
+OTHER_CLUSTER = "To use a host for another cluster, reset it first"
 
 MESSAGES = {
     Category.OTHER_AUTHORITIES: (
         "The certificates of {hosts} are of other CAs than those in {pki}: {reasons}",
-        f"Set pki_directory to the directory with their CAs. After a rotation: {UPDATE_PKI}. "
-        "To use a host for another cluster, reset it first",
+        f"Check pki_directory. {GET_PKI}. {OTHER_CLUSTER}. {REBUILD}",
     ),
     Category.MISSING_KEYS: (
         "{pki} lacks {reasons}, which is in use on {hosts}",
-        "Restore it from a backup: without it, the API servers cannot decrypt Secrets or verify tokens. "
-        f"Without a backup, {REBUILD}",
+        f"Without it, the API servers cannot decrypt Secrets or verify tokens. {GET_PKI}. {REBUILD}",
     ),
-    Category.OLDER_KEYS: ("{pki} is older than the cluster: on {hosts}, {reasons}", UPDATE_PKI),
+    Category.OLDER_KEYS: ("{pki} is older than the cluster: on {hosts}, {reasons}", f"{GET_PKI}. {REBUILD}"),
     Category.NEWER_KEYS: (
         "The cluster has gone back to older keys than those in {pki}: on {hosts}, {reasons}",
         "Use the directory with which it was restored. To return to these newer keys, run restore with this directory",
     ),
     Category.OTHER_POOL_KEYS: (
         "{pki}/{reasons} lacks the CA or the token key of {hosts}, so the pools would be cut off",
-        f"{UPDATE_PKI}. If only the keys of pools are lost, delete {_pool_secrets.RECORD} on all masters, run site, "
-        "and replace the machines",
+        f"{GET_PKI}. If only the keys of pools are lost, delete {_pool_secrets.RECORD} on all masters, run site, "
+        f"and replace the machines. {REBUILD}",
     ),
 }
 """The template of the message and the remedy for each category of difference, in the order in which they are shown."""
@@ -77,9 +79,7 @@ def check_hosts(pki: PkiSummary, reports: Sequence[HostReport]) -> Iterator[Find
         yield Finding(
             ERROR,
             f"{pki.directory} has no CAs, but a cluster is installed on {show_hosts(differing_hosts)}",
-            "Correct pki_directory, or get the directory from a colleague or from a backup. "
-            f"If it is lost, {REBUILD}, which keeps Secrets and workloads: see docs/recover.md#pki-is-lost. "
-            "To use a host for another cluster, reset it first",
+            f"Check pki_directory. {GET_PKI}. {OTHER_CLUSTER}. {REBUILD}",
             category=Category.OTHER_AUTHORITIES,
         )
         return
@@ -214,8 +214,7 @@ def check_rotations(pki: PkiSummary, recorded: Mapping[str, Mapping[str, str]]) 
             yield Finding(
                 ERROR,
                 f"{pki.directory} is older than the cluster: the rotation of {name} is at the stage {stage}",
-                "Restore the directory from the control node that ran this rotation. "
-                f"If it is lost, delete {_claim.RECORDS} on all masters and etcd members",
+                f"{GET_PKI}. If no copy is left, delete {_claim.RECORDS} on all masters and etcd members",
                 category=Category.OLDER_KEYS,
             )
 
@@ -225,7 +224,7 @@ def describe_foreign_records(pki: PkiSummary, hosts: Sequence[str]) -> Finding:
     return Finding(
         ERROR,
         f"{pki.directory} is older than the cluster: another key has signed the records on {show_hosts(hosts)}",
-        f"{UPDATE_PKI}. If this directory is the right one, delete {_claim.RECORDS} there",
+        f"{GET_PKI}. If this directory is the right one, delete {_claim.RECORDS} there. {REBUILD}",
         category=Category.OLDER_KEYS,
     )
 

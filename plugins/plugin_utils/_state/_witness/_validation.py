@@ -151,7 +151,7 @@ class CheckoutValidation:
         masters = self._select_reports("masters")
         witnesses = self._select_witnesses()
         findings = [
-            *self._check_keys(),
+            *self.check_keys(),
             *_key_findings.check_token_versions(self.topology["pools"], witnesses, recorded=self.tokens),
             *self._check_hosts(),
             *self._check_missing_witnesses(),
@@ -250,7 +250,7 @@ class CheckoutValidation:
             what = f"No host has etcd or an API server, but {trace} belongs to a cluster that has run before"
             yield Finding(ERROR, what, RESTORE_OR_START_EMPTY, category=Category.LOST_CLUSTER)
 
-    def _check_keys(self) -> list[Finding]:
+    def check_keys(self) -> list[Finding]:
         """Compare pki with one source after the other, until one of them shows that it is outdated."""
         findings: dict[Finding, None] = {}
         for source_findings in self._compare_key_sources():

@@ -13,19 +13,18 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from ..._action import _base, _contact, _host_action
-from ..._common import _arguments, _awx, _local
+from ..._common import _arguments, _awx, _inventory_sources, _local
 from ..._common._facts import _cluster_topology
 from ..._common._facts._cluster_topology import Topology
 from ..._common._plain import to_plain
 from ..._define import _bans
-from ..._operations._backup import _snapshot_files
 from ..._plan._run import _run_plan
 from ..._settings import _record
 from ..._settings._hosts import _tokens
-from .._lock import _holder, _lock_directory
-from .._pki import _authority
-from .._records import _applied, _files, _memory, _version_record
-from . import _former_cluster, _host_report, _validation
+from .._lock import _cluster_lock_step, _holder, _lock_directory
+from .._pki import _authority, _key_sources
+from .._records import _applied, _files, _memory, _setting_files, _version_record
+from . import _former_cluster, _host_report, _key_fetch, _validation
 from ._categories import Category
 
 ARGUMENT_SPEC: dict[str, Any] = {
@@ -91,8 +90,32 @@ def run(task: _host_action.HostAction) -> dict[str, Any]:
     remaining_hosts = hosts[hosts.index(host) + 1 :]
     if any(validation.needs_report(name) for name in remaining_hosts):
         return {**result, "enough": False}
+    if _fetch_keys(task, validation, arguments):
+        return result
+
     run_id = claim.run if claim else ""
     return {**result, **_conclude(validation, arguments, task.variables, run_id=run_id)}
+
+
+def _fetch_keys(
+    task: _host_action.HostAction, validation: _validation.CheckoutValidation, arguments: Mapping[str, Any]
+) -> bool:
+    """Replace an outdated pki, and return whether that has happened. The stage begin then begins again."""
+    if arguments["again"] or arguments["older_keys"] or arguments["purpose"] == "reset":
+        return False
+    sources = _key_sources.KeySources(task.templar, task.variables, masters=validation.topology["masters"])
+    memory = _memory.read()
+    try:
+        done = _key_fetch.fetch(validation, sources, copies=[memory.document.key_copy, *memory.key_copies])
+    except _local.LocalError as error:
+        task.display.warning(f"{validation.pki.directory} cannot be updated. {error}")
+        return False
+    if not done:
+        return False
+    task.display.display(done)
+    _cluster_lock_step.end_claims(_lock_directory.get_current())
+    _memory.begin_again()
+    return True
 
 
 def _fetch_report(
@@ -143,7 +166,7 @@ def _conclude(
     purpose = arguments["purpose"]
     topology = validation.topology
     denying = [host for host, problem in _contact.read_failures().items() if problem.is_host_up]
-    validation = dataclasses.replace(validation, denying=denying, traces=_find_traces(topology, arguments))
+    validation = dataclasses.replace(validation, denying=denying, traces=_find_traces(validation, arguments))
     outcome = validation.decide(purpose, older_keys=arguments["older_keys"])
     if outcome.refusals:
         message = _validation.format_refusals(outcome.refusals)
@@ -155,7 +178,9 @@ def _conclude(
     with _memory.edit() as memory:
         if arguments["applies_settings"]:
             last_applied = None if arguments["allow_outdated"] else memory.document.applied
-            memory.checkout = _read_current_checkout(topology, task_vars, last_applied=last_applied)
+            memory.checkout = _read_current_checkout(
+                task_vars, last_applied=last_applied, secrets=memory.setting_secrets
+            )
         memory.validated_run = run_id
         memory.masters = list(outcome.masters)
         memory.checked = outcome.is_current
@@ -175,24 +200,25 @@ def _conclude(
 
 
 def _read_current_checkout(
-    topology: Topology, task_vars: Mapping[str, Any], *, last_applied: _applied.Applied | None
+    task_vars: Mapping[str, Any], *, last_applied: _applied.Applied | None, secrets: list[str]
 ) -> _applied.Checkout | None:
     """Read the files of the inventory. Fail if they lack what was applied last."""
-    directory = topology["inventory_directory"]
-    if not directory:
+    files = _setting_files.load()
+    if not files:
         return None
-    checkout = _applied.read_checkout(directory, holder=_holder.describe_run(task_vars))
-    if last_applied and (lack := _applied.describe_lack(checkout, last_applied, directory=directory)):
+    checkout = _applied.read_checkout(files, holder=_holder.describe_run(task_vars))
+    if last_applied and (lack := _applied.describe_lack(checkout, last_applied, files=files, secrets=secrets)):
         raise _base.Refused(lack)
     return checkout
 
 
-def _find_traces(topology: Topology, arguments: Mapping[str, Any]) -> _former_cluster.Traces:
+def _find_traces(validation: _validation.CheckoutValidation, arguments: Mapping[str, Any]) -> _former_cluster.Traces:
     if arguments["start_empty"]:
         return _former_cluster.Traces()
     directory = arguments["snapshot_directory"]
-    directories = [directory, _snapshot_files.make_hidden_path(directory)] if directory else []
-    return _former_cluster.find_traces(topology, snapshot_directories=directories)
+    directories = [directory, _inventory_sources.make_hidden_path(directory)] if directory else []
+    record = _files.find_trace(validation.topology["directory"], has_cas=bool(validation.pki.ca_certificates))
+    return _former_cluster.find_traces(validation.topology, snapshot_directories=directories, record=record)
 
 
 def _build_warnings(outcome: _validation.ValidationResult, *, purpose: str) -> list[str]:

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
+import os
 from unittest import mock
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _local
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _inventory_checks, _topology
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import (
-    _document,
+    _files,
     _memory,
     _revision,
     _version_record,
@@ -42,20 +42,21 @@ def topology(folder, *, pool_kinds=(), **settings):
 
 def test_record_has_the_packages_of_hosts_and_pools(tmp_path):
     first = topology(tmp_path, pool_kinds=[["node", "crio"]], cluster_versions={"runc": "v1.0.0"})
-    assert _version_record.record(first, hosts=first["hosts"]) == {}
+    _version_record.record(first, hosts=first["hosts"])
     recorded = _versions.parse((tmp_path / _versions.FILE).read_text())
     assert (recorded["runc"], recorded["crio"], "docker" in recorded) == ("1.0.0", DEFAULTS["crio"], False)
     assert topology(tmp_path)["versions"] == first["versions"]
 
 
-def test_read_only_folder_takes_and_gives_the_record_of_the_cluster(tmp_path, memory):
+def test_read_only_folder_takes_and_gives_the_record_of_the_cluster(tmp_path):
     (tmp_path / _versions.FILE).write_text(old := _revision.advance("runc 1.0.0\n"))
-    memory.document = _document.Document(
-        records={_versions.FILE: (newer := _revision.advance(old.replace("runc 1.0.0", "runc 1.1.0")))}
-    )
-    found = topology(tmp_path, cluster_versions={"containerd": "9.0.0"})
-    with mock.patch.object(_local, "write_private", side_effect=_local.LocalError("read-only")):
-        offered = _version_record.record(found, hosts=found["hosts"])[_versions.FILE]
+    newer = _revision.advance(old.replace("runc 1.0.0", "runc 1.1.0"))
+    with mock.patch.object(os, "access", return_value=False):
+        _files.update(str(tmp_path), {_versions.FILE: newer}, source="the cluster")
+        found = topology(tmp_path, cluster_versions={"containerd": "9.0.0"})
+        _version_record.record(found, hosts=found["hosts"])
+        offered = _files.advance(str(tmp_path))[_versions.FILE]
+    assert (tmp_path / _versions.FILE).read_text() == old
     assert (
         _versions.parse(_revision.merge(_versions.FILE, newer, offered)).items()
         >= {"runc": "1.1.0", "containerd": "9.0.0"}.items()
@@ -123,6 +124,7 @@ def test_new_build_gets_the_defaults_from_an_emptied_record_and_a_stale_checkout
     assert _revision.update(_versions.FILE, ours=path.read_text(), theirs=former) == path.read_text()
     found = topology(tmp_path)
     _version_record.record(found, hosts=found["hosts"])
+    _files.advance(str(tmp_path))
     assert (
         _versions.parse(_revision.update(_versions.FILE, ours=former, theirs=path.read_text()))["runc"]
         == DEFAULTS["runc"]

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _files, _revision
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness import _former_cluster
 
 PAST, FUTURE = "20260101T000000Z.db", "29990101T000000Z.db"
 
 
-def find(directory, **remote):
+def find(directory, *, has_cas=False, **remote):
     topology = {"directory": str(directory), "remote": remote and {"path": "b/c", **remote}}
-    return _former_cluster.find_traces(topology, snapshot_directories=[str(directory / "snapshots")])
+    record = _files.find_trace(str(directory), has_cas=has_cas)
+    return _former_cluster.find_traces(topology, snapshot_directories=[str(directory / "snapshots")], record=record)
 
 
 @pytest.mark.parametrize(
@@ -34,3 +36,11 @@ def test_permit_counts_until_the_build_ends_or_a_later_snapshot_appears(tmp_path
     assert find(tmp_path, snapshot=FUTURE).snapshot
     _former_cluster.end_build(str(tmp_path))
     assert find(tmp_path).record
+
+
+def test_checksum_file_of_a_cluster_counts_only_beside_its_cas(tmp_path):
+    pinned = f"{'0' * 64}  etcd/3.7.0/amd64/etcd\n"
+    (path := tmp_path / _revision.PINS).write_text(pinned)
+    assert not find(tmp_path, has_cas=True).record
+    path.write_text(_revision.advance(pinned))
+    assert (find(tmp_path).record, find(tmp_path, has_cas=True).record) == ("", str(path))
