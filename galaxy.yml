@@ -54,9 +54,9 @@ build_ignore:
   - "*.cloud-init.txt"
   - "*.script.txt"
   # The other files that playbooks write beside the example inventories
-  - inventories/*/pki
-  - inventories/*/snapshots
-  - inventories/*/monitoring
-  - inventories/*/user_data
-  - inventories/*/status
-  - inventories/*/*.txt
+  - "*inventor*/pki"
+  - "*inventor*/snapshots"
+  - "*inventor*/monitoring"
+  - "*inventor*/user_data"
+  - "*inventor*/status"
+  - "*inventor*/*.txt"

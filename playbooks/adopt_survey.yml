@@ -1,5 +1,5 @@
 ---
-# Reads a kubeadm cluster, and writes an inventory and a report: ansible-playbook -i INVENTORY quorate.kubernetes.adopt_survey
+# Reads a kubeadm cluster, and writes an inventory and a report: ansible-playbook quorate.kubernetes.adopt_survey
 # It changes no host. Any inventory will do that reaches all nodes. It fails if the cluster cannot be adopted.
 # Usual variables: adopt_survey_directory, adopt_accept_downtime
 # Manual: docs/adopt.md#survey-the-cluster

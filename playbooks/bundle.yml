@@ -1,5 +1,5 @@
 ---
-# Writes one archive with all that an inventory needs in an air gap: ansible-playbook -i INVENTORY quorate.kubernetes.bundle
+# Writes one archive with all that an inventory needs in an air gap: ansible-playbook quorate.kubernetes.bundle
 # It contacts no host of the cluster, and needs pip and skopeo.
 # Usual variables: bundle_file, bundle_architectures, bundle_versions, bundle_images, bundle_package_hosts, bundle_python
 # Manual: docs/downloads.md#install-offline-in-an-air-gap

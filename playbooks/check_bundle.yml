@@ -1,5 +1,5 @@
 ---
-# Checks that a bundle is intact, and has all that an inventory needs: ansible-playbook -i INVENTORY quorate.kubernetes.check_bundle
+# Checks that a bundle is intact, and has all that an inventory needs: ansible-playbook quorate.kubernetes.check_bundle
 # It contacts no host, and needs no Internet access.
 # Usual variables: bundle_file
 # Manual: docs/downloads.md#install-offline-in-an-air-gap

@@ -1,5 +1,5 @@
 ---
-# Writes one archive for a bug report or a colleague: ansible-playbook -i INVENTORY quorate.kubernetes.diagnose
+# Writes one archive for a bug report or a colleague: ansible-playbook quorate.kubernetes.diagnose
 # It changes nothing, and takes no lock. -e diagnose_hosts=w1,w2 adds the journals of these hosts to those of the unhealthy hosts.
 # No host and no step may end the run: the archive says what it lacks.
 # Usual variables: diagnose_hosts, diagnose_lines, diagnose_directory

@@ -1,5 +1,5 @@
 ---
-# Proves that the latest backup restores: ansible-playbook -i INVENTORY quorate.kubernetes.drill
+# Proves that the latest backup restores: ansible-playbook quorate.kubernetes.drill
 # It restores the snapshot into a throwaway etcd, decrypts all Secrets with the keys of the backup, and cleans up. The cluster is not changed.
 # Usual variables: drill_snapshot
 # Manual: docs/backup.md#test-a-backup-with-a-drill

@@ -1,5 +1,5 @@
 ---
-# Replaces dead etcd members with hosts of the group etcd_spares: ansible-playbook -i INVENTORY quorate.kubernetes.heal
+# Replaces dead etcd members with hosts of the group etcd_spares: ansible-playbook quorate.kubernetes.heal
 # A member whose data is damaged needs no spare: it joins again on its host.
 # The decision needs answers from a majority of the members. Without quorum nothing is changed.
 # The watcher (playbook watch_etcd) runs it with -e heal_mode=patient. Then it ignores short outages and limits the number of replacements.

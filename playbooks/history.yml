@@ -1,5 +1,5 @@
 ---
-# Lists the runs that have changed the cluster, and why they restarted components: ansible-playbook -i INVENTORY quorate.kubernetes.history
+# Lists the runs that have changed the cluster, and why they restarted components: ansible-playbook quorate.kubernetes.history
 # It changes nothing. -e cluster_history_length=100 lists more than the last 20.
 # Usual variables: cluster_history_length
 # Manual: docs/team.md#see-who-changed-what

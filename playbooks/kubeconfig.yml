@@ -1,5 +1,5 @@
 ---
-# Writes a kubeconfig for a user beside the inventory: ansible-playbook -i INVENTORY quorate.kubernetes.kubeconfig -e pki_user=alice
+# Writes a kubeconfig for a user beside the inventory: ansible-playbook quorate.kubernetes.kubeconfig -e pki_user=alice
 # -e pki_user_namespace=shop -e pki_user_role=edit also gives the user rights in a namespace. -e pki_user_revoke=true revokes the user's files.
 # Usual variables: pki_user, pki_user_groups, pki_user_namespace, pki_user_role, pki_user_days, pki_user_revoke
 # Manual: docs/access.md#give-access-to-one-namespace

@@ -1,5 +1,5 @@
 ---
-# Takes a host out for maintenance, or brings it back: ansible-playbook -i INVENTORY quorate.kubernetes.maintenance -e maintenance_take_out=m2
+# Takes a host out for maintenance, or brings it back: ansible-playbook quorate.kubernetes.maintenance -e maintenance_take_out=m2
 # After exit code 0 the host may be shut down. -e maintenance_bring_back=m2 ends the maintenance, also after a reinstall.
 # Meanwhile other runs and the etcd watcher leave the host alone, on each control node.
 # Usual variables: maintenance_take_out, maintenance_bring_back

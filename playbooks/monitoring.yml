@@ -1,5 +1,5 @@
 ---
-# Writes what Prometheus and Grafana need into the monitoring directory beside the inventory: ansible-playbook -i INVENTORY quorate.kubernetes.monitoring
+# Writes what Prometheus and Grafana need into the monitoring directory beside the inventory: ansible-playbook quorate.kubernetes.monitoring
 # Run it again after hosts were added or removed, and when you rotate the CAs.
 # Manual: docs/monitoring.md
 - name: Check the inventory, and read the records

@@ -1,5 +1,5 @@
 ---
-# Writes the checksums of upstream releases into the checksum file: ansible-playbook -i INVENTORY quorate.kubernetes.pin
+# Writes the checksums of upstream releases into the checksum file: ansible-playbook quorate.kubernetes.pin
 # -e pin_versions=kubernetes=1.37.4,runc=1.5.4 names them. Otherwise it takes all that the inventory lacks. It contacts no host.
 # Usual variables: pin_versions, pin_architectures, pin_signatures
 # Manual: docs/downloads.md#checksums

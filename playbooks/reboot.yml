@@ -1,5 +1,5 @@
 ---
-# Reboots the hosts that need it, while the cluster stays available: ansible-playbook -i INVENTORY quorate.kubernetes.reboot
+# Reboots the hosts that need it, while the cluster stays available: ansible-playbook quorate.kubernetes.reboot
 # -e reboot_upgrade_packages=true also upgrades their packages. -e reboot_all=true reboots all hosts. --check lists the hosts in their order, and why.
 # The run holds the run lock, so the playbook heal does not replace an etcd member meanwhile.
 # Usual variables: reboot_all, reboot_upgrade_packages, cluster_window_end

@@ -1,5 +1,5 @@
 ---
-# Removes hosts from a running cluster: ansible-playbook -i INVENTORY quorate.kubernetes.remove -e remove_hosts=w2,m3
+# Removes hosts from a running cluster: ansible-playbook quorate.kubernetes.remove -e remove_hosts=w2,m3
 # With -e remove_members=m3 only the etcd member is removed. The host keeps its other components.
 # With -e remove_hosts=w2 -e remove_compromised=true the API servers refuse the host first, and the host is never contacted.
 # A host may be dead, or already removed from the inventory. --check prints what would be done.

@@ -1,5 +1,5 @@
 ---
-# Renews certificates that expire soon, with the names that they have: ansible-playbook -i INVENTORY quorate.kubernetes.renew_certificates
+# Renews certificates that expire soon, with the names that they have: ansible-playbook quorate.kubernetes.renew_certificates
 # -e pki_renew=all renews all of them, -e pki_renew=kubelet,etcd those of some components. --check --diff lists them.
 # Usual variables: pki_renew
 # Manual: docs/certificates.md#renew-certificates-now

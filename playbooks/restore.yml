@@ -1,6 +1,6 @@
 ---
 # Restores a cluster from the newest data that an etcd member still has, or from a snapshot:
-# ansible-playbook -i INVENTORY quorate.kubernetes.restore -e restore_from=members
+# ansible-playbook quorate.kubernetes.restore -e restore_from=members
 # It reports what would be lost, and asks for confirmation. etcd is restored on the members that the inventory names, which may be new hosts.
 # If etcd still has its quorum, repair the cluster with remove and site instead. That loses nothing.
 # Usual variables: restore_from, restore_snapshot, restore_confirmed, restore_older_keys, restore_lost_keys, restore_skip_damaged, restore_copy_of

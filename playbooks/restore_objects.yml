@@ -1,6 +1,6 @@
 ---
 # Brings a namespace or some objects back from a backup, while the cluster runs:
-# ansible-playbook -i INVENTORY quorate.kubernetes.restore_objects -e restore_objects_namespace=shop
+# ansible-playbook quorate.kubernetes.restore_objects -e restore_objects_namespace=shop
 # It writes manifests to look at, and asks for confirmation. Nothing that exists is overwritten.
 # Usual variables: restore_objects_namespace, restore_objects_names, restore_snapshot, restore_objects_confirmed
 # Manual: docs/recover.md#restore-a-namespace-or-an-object

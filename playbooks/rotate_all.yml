@@ -1,5 +1,5 @@
 ---
-# Replaces all CAs and keys in one rotation, also the key of the pool tokens: ansible-playbook -i INVENTORY quorate.kubernetes.rotate_all
+# Replaces all CAs and keys in one rotation, also the key of the pool tokens: ansible-playbook quorate.kubernetes.rotate_all
 # Use it if pki has leaked. With one rotation after the other, an old key could fetch new credentials in between.
 # Usual variables: rotate_ignore_outdated_clients, rotate_token_seconds
 # Manual: docs/security.md#an-administrator-leaves

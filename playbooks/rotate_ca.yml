@@ -1,5 +1,5 @@
 ---
-# Replaces the CAs while the cluster works: ansible-playbook -i INVENTORY quorate.kubernetes.rotate_ca
+# Replaces the CAs while the cluster works: ansible-playbook quorate.kubernetes.rotate_ca
 # -e rotate_only=etcd replaces only that one of kubernetes, etcd, front_proxy and pools. -e rotate_until=use stops before the old ones are refused.
 # -e rotate_lost=pki first rebuilds a lost pki from the masters. If the run is interrupted, run it again.
 # Usual variables: rotate_only, rotate_until, rotate_ignore_outdated_clients, rotate_lost

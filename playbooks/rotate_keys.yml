@@ -1,5 +1,5 @@
 ---
-# Replaces the keys that sign tokens and encrypt Secrets while the cluster works: ansible-playbook -i INVENTORY quorate.kubernetes.rotate_keys
+# Replaces the keys that sign tokens and encrypt Secrets while the cluster works: ansible-playbook quorate.kubernetes.rotate_keys
 # -e rotate_only=encryption replaces only that one of service_account and encryption. -e rotate_only=pool_tokens replaces the key of the pool tokens.
 # The old key for tokens is accepted until they have expired. The run says when to refuse it, and how.
 # Usual variables: rotate_only, rotate_until, rotate_token_seconds

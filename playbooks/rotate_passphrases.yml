@@ -1,5 +1,5 @@
 ---
-# Encrypts pki and all its archives with the passphrases of the inventory: ansible-playbook -i INVENTORY quorate.kubernetes.rotate_passphrases
+# Encrypts pki and all its archives with the passphrases of the inventory: ansible-playbook quorate.kubernetes.rotate_passphrases
 # It replaces no key, and restarts nothing. If the run is interrupted, run it again.
 # Usual variables: rotate_former_passphrases
 # Manual: docs/certificates.md#change-the-passphrases

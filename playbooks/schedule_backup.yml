@@ -1,6 +1,6 @@
 ---
 # Installs a systemd timer on the control node, which runs the playbook backup every day. Needs root on the control node:
-# ansible-playbook -i INVENTORY quorate.kubernetes.schedule_backup --become
+# ansible-playbook quorate.kubernetes.schedule_backup --become
 # -e pki_backup_timer=false removes the timer.
 # Usual variables: pki_backup_timer
 # Manual: docs/backup.md#schedule-backups

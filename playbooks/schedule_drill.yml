@@ -1,6 +1,6 @@
 ---
 # Installs a systemd timer on the control node, which runs the playbook drill every week. Needs root on the control node:
-# ansible-playbook -i INVENTORY quorate.kubernetes.schedule_drill --become
+# ansible-playbook quorate.kubernetes.schedule_drill --become
 # -e drill_timer=false removes the timer.
 # Usual variables: drill_timer
 # Manual: docs/backup.md#test-a-backup-with-a-drill

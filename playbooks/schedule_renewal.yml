@@ -1,6 +1,6 @@
 ---
 # Installs a systemd timer on the control node, which runs the playbook renew_certificates every week. Needs root on the control node:
-# ansible-playbook -i INVENTORY quorate.kubernetes.schedule_renewal --become
+# ansible-playbook quorate.kubernetes.schedule_renewal --become
 # -e pki_renewal_timer=false removes the timer.
 # Usual variables: pki_renewal_timer
 # Manual: docs/certificates.md#renew-in-time

@@ -1,5 +1,5 @@
 ---
-# Tests the cluster with pods, and removes them again: ansible-playbook -i INVENTORY quorate.kubernetes.smoke_test
+# Tests the cluster with pods, and removes them again: ansible-playbook quorate.kubernetes.smoke_test
 # The exit code is 2 if a check fails. --limit chooses the nodes. --check only reads the nodes.
 # Usual variables: smoke_test_sample, smoke_test_cordoned, smoke_test_timeout
 # Manual: docs/health.md#run-a-smoke-test

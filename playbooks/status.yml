@@ -1,5 +1,5 @@
 ---
-# Reports whether the cluster is healthy, what is broken, and what to do: ansible-playbook -i INVENTORY quorate.kubernetes.status
+# Reports whether the cluster is healthy, what is broken, and what to do: ansible-playbook quorate.kubernetes.status
 # It changes nothing. The exit code is 2 if something is broken, or if the API or etcd cannot be asked.
 # -e status_wait=300 waits for up to 300 seconds until nothing is broken.
 # Usual variables: status_wait, status_directory

@@ -1,5 +1,5 @@
 ---
-# Upgrades a running cluster: ansible-playbook -i INVENTORY quorate.kubernetes.upgrade -e cluster_version=1.37.4
+# Upgrades a running cluster: ansible-playbook quorate.kubernetes.upgrade -e cluster_version=1.37.4
 # Packages that the inventory does not name get the defaults of the collection, if these are newer.
 # It has the same stages as site, but saves a snapshot first, and drains nodes whose pods cannot stay.
 # --check prints the order and everything that prevents the upgrade.

@@ -1,5 +1,5 @@
 ---
-# Writes the user data with which machines join each pool: ansible-playbook -i INVENTORY quorate.kubernetes.user_data
+# Writes the user data with which machines join each pool: ansible-playbook quorate.kubernetes.user_data
 # The files are in the user_data directory beside the inventory.
 # Usual variables: pools_user_data_directory
 # Manual: docs/pools.md#create-a-pool

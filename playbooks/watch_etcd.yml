@@ -1,6 +1,6 @@
 ---
 # Installs a systemd timer on the control node, which runs the playbook heal to replace dead etcd members. Needs root on the control node:
-# ansible-playbook -i INVENTORY quorate.kubernetes.watch_etcd --become
+# ansible-playbook quorate.kubernetes.watch_etcd --become
 # -e heal_watcher=false removes the timer.
 # Usual variables: heal_watcher
 # Manual: docs/etcd.md#replace-dead-members-automatically

@@ -39,34 +39,15 @@ _value:
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from ..plugin_utils._common import _ansible
 from ..plugin_utils._common._facts import _cluster_topology, _observation
 from ..plugin_utils._report import _failure, _restarts
-from ..plugin_utils._settings._versions import _trial
 
 
 def failure_report(_input: Sequence[str], hostvars: Mapping[str, Any]) -> str:
     results = {name: hostvars[name].get("ansible_failed_result") or {} for name in _input}
     topology = _find_topology(_input, hostvars)
-    options = _ansible.get_command_line()
-    command = _failure.format_command(
-        list(options.get("args") or []),
-        inventories=list(options.get("inventory") or []),
-        limit=str(options.get("subset") or ""),
-        version=str(topology["versions"]["kubernetes"]) if topology else "",
-        only=topology.get("upgrade_only", []) if topology else [],
-        trial=_get_trial_request(topology),
-    )
     restarts = _restarts.collect_restarts(_observation.get_for_cluster(topology, hostvars)) if topology else []
-    return _failure.format_report(results, command=command, restarted=_restarts.summarize(restarts))
-
-
-def _get_trial_request(topology: _cluster_topology.Topology | None) -> str:
-    """Return the value of upgrade_trial that repeats this run."""
-    trial = topology.get("trial") if topology else None
-    if not trial:
-        return ""
-    return trial["version"] if trial["request"] == _trial.BEGIN else trial["request"]
+    return _failure.format_report(results, restarted=_restarts.summarize(restarts))
 
 
 def _find_topology(hosts: Sequence[str], hostvars: Mapping[str, Any]) -> _cluster_topology.Topology | None:

@@ -79,6 +79,7 @@ options:
 EXAMPLES = r"""
 - name: Read the cluster state
   quorate.kubernetes.cluster_info:
+    pki_directory: "{{ inventory_dir }}/pki"
     servers:
       m1: https://192.0.2.11:6443
       m2: https://192.0.2.12:6443

@@ -48,7 +48,9 @@ def main() -> None:
             if not module.check_mode:
                 _cri.pull_image(name, timeout=PULL_SECONDS)
         except _host.HostError:
-            module.warn(f"A node could not pull {name} before the drains. See docs/upgrades.md#the-registry-is-down.")
+            module.warn(
+                f"A node could not pull {name} before the drains. See docs/reference/upgrades.md#the-registry-is-down."
+            )
             break
         plan.append(f"+ {name}")
     module.exit_json(changed=bool(plan), plan=plan, diff=_diff.format_plan(plan))

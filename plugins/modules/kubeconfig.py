@@ -101,14 +101,14 @@ requirements:
 """
 
 EXAMPLES = r"""
-- name: Write the kubeconfig of the administrators
+- name: Write a kubeconfig for another administrator
   quorate.kubernetes.kubeconfig:
-    path: "{{ inventory_dir }}/admin.kubeconfig"
-    server: https://192.0.2.10:6443
+    path: "{{ inventory_dir }}/anna.kubeconfig"
+    server: https://192.0.2.11:6443
     other_servers:
-      m1: https://192.0.2.11:6443
       m2: https://192.0.2.12:6443
-    common_name: admin
+      m3: https://192.0.2.13:6443
+    common_name: anna
     organizations: [quorate:admins]
     pki_directory: "{{ inventory_dir }}/pki"
 """

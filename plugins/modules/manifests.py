@@ -145,6 +145,7 @@ options:
 EXAMPLES = r"""
 - name: Create a namespace, and the objects of a file
   quorate.kubernetes.manifests:
+    pki_directory: "{{ inventory_dir }}/pki"
     objects:
       - apiVersion: v1
         kind: Namespace
@@ -154,12 +155,14 @@ EXAMPLES = r"""
 
 - name: Create a workload and wait until it is ready
   quorate.kubernetes.manifests:
+    pki_directory: "{{ inventory_dir }}/pki"
     templates: [deployment.yml.j2]
     wait: true
     wait_timeout: 120
 
 - name: Delete a namespace
   quorate.kubernetes.manifests:
+    pki_directory: "{{ inventory_dir }}/pki"
     state: absent
     objects:
       - apiVersion: v1

@@ -229,6 +229,7 @@ options:
 EXAMPLES = r"""
 - name: Set the roles of nodes, and wait until all are ready
   quorate.kubernetes.node:
+    pki_directory: "{{ inventory_dir }}/pki"
     nodes:
       - name: m1
         labels:
@@ -241,20 +242,22 @@ EXAMPLES = r"""
 
 - name: Drain a node
   quorate.kubernetes.node:
+    pki_directory: "{{ inventory_dir }}/pki"
     name: w1
     state: drained
     delete_emptydir_data: true
     wait_timeout: 600
 
-- name: Uncordon it once its kubelet runs the new version
+- name: Uncordon it once it is ready
   quorate.kubernetes.node:
+    pki_directory: "{{ inventory_dir }}/pki"
     name: w1
     state: uncordoned
     wait_ready: [w1]
-    wait_version: 1.37.1
 
 - name: Delete its Node object
   quorate.kubernetes.node:
+    pki_directory: "{{ inventory_dir }}/pki"
     name: w1
     state: absent
 """

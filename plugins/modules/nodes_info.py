@@ -42,6 +42,7 @@ options:
 EXAMPLES = r"""
 - name: Read the nodes
   quorate.kubernetes.nodes_info:
+    pki_directory: "{{ inventory_dir }}/pki"
   register: cluster_nodes
 
 - name: Show those that are not ready

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from lab import paths
 from tests.manual.pages import Block
-from tests.manual.reader import blocks
+from tests.manual.reader import EXAMPLE
 
 from .environments import ansible_environment, install_collection
 from .lab_command import ROOT
@@ -41,8 +41,12 @@ def create(folder: Path, *, inventory: Path, programs: list[str]) -> None:
     program.write_text(ANSIBLE_PLAYBOOK, encoding="utf-8")
     program.chmod(0o755)
     configuration = folder / "ansible.cfg"
-    [recommended] = blocks("ansible-cfg")
-    configuration.write_text(recommended.text, encoding="utf-8")
+    # Tests read the recap of Ansible.
+    quiet = "stdout_callback = quorate.kubernetes.quiet"
+    example = (EXAMPLE / "ansible.cfg").read_text(encoding="utf-8")
+    configuration.write_text(
+        example.replace(quiet, "callbacks_enabled = quorate.kubernetes.progress"), encoding="utf-8"
+    )
     archive = folder / "control.tar"
     with tarfile.open(archive, "w", dereference=True) as tar:
         tar.add(program, f"{VIRTUAL_ENVIRONMENT}/bin/ansible-playbook")

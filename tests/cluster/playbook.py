@@ -74,6 +74,8 @@ def assert_ok(run: Run) -> Run:
 
 def assert_unchanged(run: Run) -> Run:
     """Assert that the run changed nothing on any host, and return it."""
+    # The quiet output has no recap.
+    assert run.changed or re.search(r"^No changes\b", run.output, re.M), run.output
     assert {name: count for name, count in run.changed.items() if count} == {}, run.output
     return run
 

@@ -26,7 +26,7 @@ REPOSITORY = Reader(WORK, {}, {})
 
 
 def run(reader, command, *, fails=False):
-    return reader.type(f"ansible-playbook -i inventory/hosts.yml quorate.kubernetes.{command}", fails=fails)
+    return reader.type(f"ansible-playbook quorate.kubernetes.{command}", fails=fails)
 
 
 def connect(reader):

@@ -24,6 +24,7 @@ CLUSTER_VERSION = r'^ *cluster_version: "?'
 FOR_USERS: Mapping[str, Mapping[str, str]] = {
     "roles/cluster/defaults/main.yml": {"kubernetes": CLUSTER_VERSION},
     "roles/cluster/meta/argument_specs.yml": {"kubernetes": r"^ +cluster_version:\n(?:.*\n)*? +default: "},
+    "examples/cluster/inventory/group_vars/all.yml": {"kubernetes": CLUSTER_VERSION},
     "inventories/*/group_vars/all.yml": {"kubernetes": CLUSTER_VERSION},
     "docs/examples/guestbook/values.yaml": {"busybox": r"^image: .*busybox:"},
     "docs/get-started.md": {"kubernetes": CLUSTER_VERSION},

@@ -188,6 +188,9 @@ PORTS = "| Local port | Component | For |"
 METRICS = "| Component | Metrics |"
 UNITS = "| Unit | On |"
 HOSTS = {
+    "vxlan_filter": "masters and workers with [flannel's VXLAN](../network.md#who-may-send-vxlan)",
+    "metadata_filter": "pool machines with `node_metadata_addresses`",
+    "source_check": "masters and workers with [flannel](../network.md#pods-keep-to-their-own-addresses)",
     "pool_approver": "masters, if the cluster has [pools](../pools.md)",
     "etcd": "etcd nodes",
     "etcd_events": "etcd nodes, with [a separate etcd for Events](../large-clusters.md#store-events-in-a-separate-etcd)",

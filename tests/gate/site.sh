@@ -9,7 +9,7 @@ source=.cache/docs/source
 # Sphinx reads only files in its source directory, so copy the pages. Keep their paths, so that relative links work.
 rm -rf "$source"
 mkdir -p "$source/modules"
-cp --recursive --parents docs inventories/*/hosts.yml roles plugins/*/README.md plugins/*/*/README.md plugins/*/*/*/README.md lab/README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md "$source"
+cp --recursive --parents docs examples inventories/*/hosts.yml roles plugins/*/README.md plugins/*/*/README.md plugins/*/*/*/README.md lab/README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md "$source"
 
 ANSIBLE_COLLECTIONS_PATH=$root/collections antsibull-docs collection --use-current --squash-hierarchy --no-indexes --fail-on-error \
     --dest-dir "$source/modules" quorate.kubernetes

@@ -22,8 +22,8 @@ import yaml
 from tests.company_root import make_ca
 from tests.manual import names, pages, reader, shell
 from tests.manual.pages import ROOT, Block
+from tests.manual.reader import HOSTS
 
-HOSTS = "inventory/hosts.yml"
 INSTALLED = "~/.ansible/collections/ansible_collections/quorate/kubernetes/"
 # What a block of YAML is, by the path in its first line. The first match counts.
 KINDS = {
@@ -106,11 +106,11 @@ class Checker:
             is_ours = playbook.startswith("quorate.kubernetes.") and playbook.rpartition(".")[2] in names.playbooks()
             if not (is_ours or playbook in shown or (ROOT / playbook.removeprefix(INSTALLED)).is_file()):
                 yield f"there is no playbook {playbook}"
-        if not parsed["inventory"]:
-            yield "the command has no -i"
-        for source in parsed["inventory"]:
-            if source not in (HOSTS, *shown) and not (ROOT / source).is_file():
-                yield f"-i {source} is neither {HOSTS} nor a file of the page or the repository"
+        for source in parsed["inventory"] or ():
+            if source == HOSTS:
+                yield "the command needs no -i"
+            elif source not in shown and not (ROOT / source).is_file():
+                yield f"-i {source} is no file of the page or the repository"
         for given in parsed["extra_vars"]:
             named = yaml.safe_load(given) if given.startswith("{") else re.findall(r"(?:^| )(\w+)=", given)
             yield from (
@@ -124,7 +124,7 @@ class Checker:
     def _inventory(self, block: Block, command: dict[str, Any]) -> list[str]:
         """Check the inventory as this parsed command of ansible-playbook does."""
         [first, *_others] = command.get("args") or ["site"]
-        playbook = first.removeprefix("quorate.kubernetes.")
+        playbook = first.removeprefix("quorate.kubernetes.").removesuffix(".yml")
         extra = command.get("extra_vars", [])
         answer = self._ask("inventory", self._files(block), sources=[HOSTS], extra_vars=extra, playbook=playbook)
         return answer["problems"]

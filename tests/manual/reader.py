@@ -6,6 +6,7 @@ import json
 import os
 import re
 import shlex
+import shutil
 import subprocess
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
@@ -20,10 +21,12 @@ from tests.cluster.playbook import Run, environment
 
 from . import output, pages
 
+EXAMPLE = pages.ROOT / "examples/cluster"
+HOSTS = "inventory/hosts.yml"
 VARIABLES = "inventory/group_vars/all.yml"
 # If this is set, the real output is written into the pages.
 RECORD = "QUORATE_TEST_RECORD"
-PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
+PLAYBOOK = "ansible-playbook quorate.kubernetes."
 
 
 def blocks(name: str) -> list[pages.Block]:
@@ -34,7 +37,7 @@ def blocks(name: str) -> list[pages.Block]:
 
 def read_playbook(name: str) -> list[str]:
     """The playbook and its options in the last line of these blocks, for a test that kills the run or adds an option."""
-    line = blocks(name)[-1].text.splitlines()[-1]
+    line = blocks(name)[-1].text.splitlines()[-1].replace("ansible-playbook site.yml", f"{PLAYBOOK}site")
     assert line.startswith(PLAYBOOK), f"the blocks of {name} do not end with a playbook"
     return shlex.split(line.removeprefix(PLAYBOOK))
 
@@ -108,10 +111,13 @@ class Reader:
         (self.directory / path).write_text(text, encoding="utf-8")
 
     def start_shell(self, commands: str) -> subprocess.CompletedProcess[str]:
+        """Tests read the output of Ansible. So of the example's ansible.cfg, the shell gets only the inventory."""
+        if "site.yml" in commands and not (self.directory / "site.yml").exists():
+            shutil.copy(EXAMPLE / "site.yml", self.directory)
         return subprocess.run(
             ["bash", "-e", "-o", "pipefail", "-c", commands],
             cwd=self.directory,
-            env={**environment(), **self.environment},
+            env={**environment(), "ANSIBLE_INVENTORY": replace_all(HOSTS, self.real), **self.environment},
             input="" if self.answer is None else f"{self.answer}\n",
             # Without a terminal, a prompt for a password reads the standard input.
             start_new_session=self.answer is not None,

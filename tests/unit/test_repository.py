@@ -644,16 +644,19 @@ SECRETS_OF_A_CLUSTER = [
 ]
 
 
-@pytest.mark.parametrize("inventory", [".", "inventory", "inventories/stacked", "clusters/production", "playbooks/dev"])
+@pytest.mark.parametrize(
+    "inventory",
+    [".", "inventory", "inventories/single", "examples/cluster/inventory", "clusters/production", "playbooks/dev"],
+)
 def test_build_excludes_secrets(inventory: str) -> None:
-    assert is_built(Path("inventories/stacked/hosts.yml"))
+    assert is_built(Path("inventories/single/hosts.yml"))
     assert [name for name in SECRETS_OF_A_CLUSTER if is_built(Path(inventory, name))] == []
 
 
 @pytest.mark.parametrize("name", _revision.SUBJECTS)
 def test_record_is_not_built_and_is_renamed_by_reset(name: str) -> None:
     assert name.endswith(".txt"), ".gitignore knows records by this suffix"
-    assert not is_built(Path("inventories/stacked") / name)
+    assert not is_built(Path("inventories/single") / name)
     assert any(f"/{name}" in path for path in load(ROOT / "roles/reset/defaults/main.yml")["reset_control_node_paths"])
 
 

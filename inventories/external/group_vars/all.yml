@@ -1,5 +1,5 @@
 ---
-# Variables of the cluster. inventories/stacked has more of them.
+# Variables of the cluster. examples/cluster/inventory has more of them.
 cluster_version: "1.37.4"
 
 # The address of your load balancer for the API servers. The nodes use it too, instead of a local load balancer on each node.

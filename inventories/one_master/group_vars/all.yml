@@ -1,5 +1,5 @@
 ---
-# Variables of the cluster. inventories/stacked has more of them.
+# Variables of the cluster. examples/cluster/inventory has more of them.
 cluster_version: "1.37.4"
 
 # If you may add masters later, set a DNS name or the address of a load balancer from the start. It is part of the certificates

@@ -1,3 +1,3 @@
 ---
-# Variables of the cluster. inventories/stacked has more of them.
+# Variables of the cluster. examples/cluster/inventory has more of them.
 cluster_version: "1.37.4"

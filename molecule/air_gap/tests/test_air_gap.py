@@ -31,7 +31,7 @@ NODES = ["m1", "w1"]
 ISOLATED = ["control", *NODES]
 CONTROL_PYTHON = "3.13"
 DIRECTORY = "/srv/cluster"
-PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
+PLAYBOOK = "ansible-playbook quorate.kubernetes."
 # MetalLB gives the first address to the chart. The second one is for the smoke test.
 ADDRESS, LAST_ADDRESS = "192.168.77.240", "192.168.77.241"
 CHART = "repository/logbook-1.0.0.tgz"

@@ -32,7 +32,7 @@ from tests.manual.reader import VARIABLES, Reader, blocks
 
 HOSTS = (Path(__file__).resolve().parents[1] / "inventory/hosts.yml").read_text(encoding="utf-8")
 VOLUMES = "/api/v1/persistentvolumes"
-PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
+PLAYBOOK = "ansible-playbook quorate.kubernetes."
 ADDRESS, GREETING, ENTRY = "192.168.77.240", "Hello 192.168.77.1, ", "Anna was here"
 # MetalLB elects the node by this hash. The volume is on the other one, so that the application outlives the power cut.
 ANNOUNCER, KEEPER = sorted(["w1", "w2"], key=lambda name: hashlib.sha256(f"{name}#{ADDRESS}".encode()).digest())

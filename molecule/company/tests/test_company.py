@@ -45,7 +45,7 @@ UNKNOWN_CA = "certificate signed by unknown authority"
 
 
 def run(command, *, fails=False):
-    return TEAM.type(f"ansible-playbook -i inventory/hosts.yml quorate.kubernetes.{command}", fails=fails)
+    return TEAM.type(f"ansible-playbook quorate.kubernetes.{command}", fails=fails)
 
 
 def connect():

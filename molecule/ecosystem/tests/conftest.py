@@ -34,5 +34,5 @@ def reader(inventory, find_program):
             workers_kubelet_config={"port": 11250},
             workers_kube_proxy_config={"metricsBindAddress": "0.0.0.0:10249"},
         )
-        reader.type("ansible-playbook -i inventory/hosts.yml quorate.kubernetes.site")
+        reader.type("ansible-playbook quorate.kubernetes.site")
     return reader

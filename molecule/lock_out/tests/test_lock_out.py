@@ -36,7 +36,7 @@ EVERYTHING = {"API", "kubelet", "etcd", "pool", "pki", "archive", "stored snapsh
 
 
 def run(reader, command, *, fails=False):
-    return reader.type(f"ansible-playbook -i inventory/hosts.yml quorate.kubernetes.{command}", fails=fails)
+    return reader.type(f"ansible-playbook quorate.kubernetes.{command}", fails=fails)
 
 
 def try_secrets_of(reader):

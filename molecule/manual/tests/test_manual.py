@@ -46,7 +46,7 @@ NODES = MASTERS + WORKERS
 OLD_KUBERNETES = PREVIOUS["kubernetes"]
 # The provider runs on this machine, which has the first address in the network of the lab.
 ISSUER = {"address": "192.168.77.1", "port": 4593}
-PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
+PLAYBOOK = "ansible-playbook quorate.kubernetes."
 SUMMARY = "The run has made|Check mode has"
 REPORT = "HEALTHY|WARNING|BROKEN"
 REFUSAL = r"\[ERROR\]"

@@ -25,7 +25,8 @@ from tests.manual import new_user
 from tests.manual.reader import blocks
 
 NODES = ["m1", "m2", "m3", "w1", "w2"]
-PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
+PLAYBOOK = "ansible-playbook quorate.kubernetes."
+EXAMPLE_FILES = ["ansible.cfg", "inventory/group_vars/all.yml", "inventory/hosts.yml", "site.yml"]
 INSTALLED = ".ansible/collections/ansible_collections/quorate/kubernetes"
 OLDEST_ANSIBLE = yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["requires_ansible"].removeprefix(">=")[:4]
 
@@ -99,16 +100,16 @@ class TestTutorialWithTheOldestAnsible:
         """Without its .gitignore, the inventory is as earlier releases have left it."""
         package = list_package(user)
         user.type(
-            f"mkdir {user.clone}/production && mv inventory {user.clone}/production && cd {user.clone}/production"
+            f"mkdir {user.clone}/production && mv ansible.cfg site.yml inventory {user.clone}/production && cd {user.clone}/production"
         )
         user.type("rm inventory/.gitignore")
         user.set(pki_passphrase=TEST_SECRET)
         user.type(f"{PLAYBOOK}site\n{PLAYBOOK}backup\n{PLAYBOOK}status\n{PLAYBOOK}kubeconfig -e pki_user=anna")
         written = {path.suffix for path in user.directory.rglob("*")}
         assert written >= {".key", ".kubeconfig", ".db", ".vault", ".html"}
-        assert list_own_files(list_added_files(user)) == ["inventory/group_vars/all.yml", "inventory/hosts.yml"]
+        assert list_own_files(list_added_files(user)) == EXAMPLE_FILES
         packed = [user.clone / name for name in list_package(user) - package]
-        assert {path.suffix for path in packed} <= {".yml", ".txt", ".crt", ".pub", ".json", ".html"}
+        assert {path.suffix for path in packed} <= {".cfg", ".yml", ".txt", ".crt", ".pub", ".json", ".html"}
         assert [path for path in packed if path.parent.name == "encryption" or "PRIVATE" in path.read_text()] == []
 
     def test_pki_that_is_committed_on_purpose_keeps_all_its_files(self, user):
@@ -147,13 +148,18 @@ class TestReadme:
         assert {path.suffix for path in (user.directory / "inventory/snapshots").glob("2*")} == {".db", ".vault"}
         assert (user.home / "cluster.passphrase").read_text().strip() not in run.output
 
+    def test_answers_need_no_scrolling(self, user):
+        lines = user.follow("readme-operate").output.splitlines()
+        assert lines[-1] == "No changes."
+        assert len(lines) <= 20
+
     def test_clone_and_package_have_no_secret(self, user, package):
         assert user.type(f"git -C {user.clone} status --porcelain").output == ""
         assert list_package(user) == package
 
     def test_new_repository_gets_no_secret(self, user):
         user.type("git init --quiet")
-        assert list_own_files(list_added_files(user)) == ["inventory/group_vars/all.yml", "inventory/hosts.yml"]
+        assert list_own_files(list_added_files(user)) == EXAMPLE_FILES
 
     def test_second_installation_replaces_the_first(self, user):
         user.type(f"cd {user.clone}; rm docs/glossary.md")

@@ -1,4 +1,4 @@
-"""The commands of docs/upgrades.md#undo-a-minor-upgrade-with-a-snapshot, with a snapshot from the trial. This file needs the directory complete."""
+"""The commands of docs/recover.md#undo-a-minor-upgrade-with-a-snapshot, with a snapshot from the trial. This file needs the directory complete."""
 
 import pytest
 

@@ -157,7 +157,7 @@ def test_etcd_is_rolled_back_if_its_program_is_broken(
     with assert_no_interruption(api, addresses, "w1"):
         run = upgrade(m2=broken_program(tmp_path, package="etcd", version=NEW_ETCD, program="etcd"))
     assert run.code != 0, run.output
-    messages = ["m2: etcd did not become ready", "it runs again", "broken by a test", "continue with this command"]
+    messages = ["m2: etcd did not become ready", "it runs again", "broken by a test", "To continue, run this command"]
     assert [message for message in messages if message not in run.flat_output] == [], run.last_lines
     assert set(versions().values()) == {OLD}
     assert endpoint_status(etcdctl, "m2")["version"] == OLD_ETCD
@@ -182,7 +182,7 @@ def test_api_server_is_rolled_back_if_a_flag_is_invalid(
         "it runs again",
         "/no-such-file: no such file",
         "kube-apiserver: restarted on m1; not ready for",
-        "continue with this command",
+        "To continue, run this command",
         f"cluster_version={NEW}",
     ]
     assert [message for message in messages if message not in run.flat_output] == [], run.last_lines
@@ -214,7 +214,7 @@ def test_api_server_is_rolled_back_if_its_program_is_broken(
         "m2: kube-apiserver did not become ready",
         "it runs again",
         "broken by a test",
-        "continue with this command",
+        "To continue, run this command",
     ]
     assert [message for message in messages if message not in run.flat_output] == [], run.last_lines
     assert versions() == {"m1": NEW, "m2": OLD, "m3": OLD}
@@ -345,7 +345,7 @@ def test_failed_worker_is_rolled_back_and_uncordoned_on_request(
     extra_vars = [f"--extra-vars=upgrade_uncordon_failed={uncordon}", "--extra-vars=workers_ready_timeout=30"]
     run = upgrade(*extra_vars, w1={"workers_kubelet_flags": flags})
     assert run.code != 0, run.output
-    messages = ["w1: kubelet did not become ready", "it runs again", cause, "continue with this command"]
+    messages = ["w1: kubelet did not become ready", "it runs again", cause, "To continue, run this command"]
     assert [message for message in messages if message not in run.flat_output] == [], run.last_lines
     assert old_nodes(api) == set(WORKERS)
     assert cordoned_nodes(api) == cordoned
@@ -371,7 +371,7 @@ def test_worker_that_fails_during_drain_is_reported(inventory: Path, api: Api, t
     run_lab_command("start", "w1")
     assert run.code != 0, run.output
     assert "w1: The connection to this host was lost" in run.flat_output, run.last_lines
-    assert "continue with this command" in run.flat_output, run.last_lines
+    assert "To continue, run this command" in run.flat_output, run.last_lines
     assert old_nodes(api) == set(WORKERS)
     wait_until_empty("all nodes ready", lambda: not_ready_nodes(api), within=120)
 

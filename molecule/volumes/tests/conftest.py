@@ -87,7 +87,7 @@ def build_cluster(reader, storage):
         cluster_remote_settings=storage,
         pki_archive_passphrase=TEST_SECRET,
     )
-    reader.type("ansible-playbook -i inventory/hosts.yml quorate.kubernetes.site")
+    reader.type("ansible-playbook quorate.kubernetes.site")
 
 
 def install_addons(reader, storage):

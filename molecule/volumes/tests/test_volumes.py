@@ -38,7 +38,7 @@ SHOW_ATTRIBUTES = "print([os.getxattr('marked', name) for name in ('user.colour'
 
 
 def run(reader, playbook, options=""):
-    return reader.type(f"ansible-playbook -i inventory/hosts.yml quorate.kubernetes.{playbook} {options}")
+    return reader.type(f"ansible-playbook quorate.kubernetes.{playbook} {options}")
 
 
 def list_findings(reader):

@@ -24,6 +24,7 @@ class HostState(TypedDict):
     is_running: bool  # whether etcd or kubelet runs
     ports: list[int]  # those of the requested ones on which it listens
     runs_flannel: bool
+    has_stopped_firewall: bool  # then its rules stay, and do not learn of new nodes
     pod_addresses: list[str]  # its own address in the pod network, for each IP version that has one
 
 

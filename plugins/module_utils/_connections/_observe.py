@@ -6,14 +6,17 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import socket
 from collections.abc import Collection
 
+from .._component_table import POD_FIREWALL
 from .._host import _files, _host, _netlink, _network
 from .._node_network._model import SUBNET_FILE, NodeSubnets
 from ._model import HostState
 
-SERVICES = ("etcd", "flanneld", "kubelet")
+FIREWALL_UNIT = f"/etc/systemd/system/{POD_FIREWALL}.service"
+SERVICES = ("etcd", "flanneld", "kubelet", POD_FIREWALL)
 
 
 def observe(address: str, ports: Collection[int]) -> HostState:
@@ -24,6 +27,7 @@ def observe(address: str, ports: Collection[int]) -> HostState:
         "is_running": "etcd" in active or "kubelet" in active,
         "ports": sorted(listening.intersection(ports)),
         "runs_flannel": "flanneld" in active,
+        "has_stopped_firewall": POD_FIREWALL not in active and os.path.exists(FIREWALL_UNIT),
         "pod_addresses": _list_pod_addresses() if "flanneld" in active else [],
     }
 

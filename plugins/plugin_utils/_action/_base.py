@@ -44,6 +44,13 @@ def _match_journal(message: str) -> str:
     return message
 
 
+def is_in_own_file(task: Any) -> bool:
+    """Return whether a task is written in a role or a playbook of the collection."""
+    path = Path(str(task.get_path())).resolve()
+    root = _templates.ROLES.resolve().parent
+    return path.is_relative_to(root / "roles") or path.is_relative_to(root / "playbooks")
+
+
 class Action(ActionBase):
     """A running task. Steps and the functions of actions get it as their parameter C(task).
 
@@ -122,7 +129,7 @@ class Action(ActionBase):
             _ansible.turn_off_diff(self)
         result: dict[str, Any] = super().run(tmp, task_vars)
         self.notes = _journal.Notes(self._describe_task(phase), run=_observation.get_run_id(task_vars))
-        if not (self._is_in_own_file() and _cluster_topology.find_topology(task_vars)):
+        if not (is_in_own_file(self._task) and _cluster_topology.find_topology(task_vars)):
             # The check of the inventory has not seen the variables of this task.
             _vaulted_values.search(self, task_vars, hosts={})
 
@@ -165,12 +172,6 @@ class Action(ActionBase):
     @property
     def is_of_collection(self) -> bool:
         return self.variables.get("ansible_collection_name") == "quorate.kubernetes" and not self.notes.task.is_hook
-
-    def _is_in_own_file(self) -> bool:
-        """Return whether the task is written in a role or a playbook of the collection."""
-        path = Path(str(self._task.get_path())).resolve()
-        root = _templates.ROLES.resolve().parent
-        return path.is_relative_to(root / "roles") or path.is_relative_to(root / "playbooks")
 
     def _should_shorten_diff(self) -> bool:
         """Diffs stay complete with -v, and in the tasks of users, who may read them from the result."""

@@ -129,7 +129,7 @@ def format_report(failures: Mapping[str, ContactFailure]) -> list[str]:
             lines.append(f"      and {len(commands) - MAX_SHOWN_COMMANDS} more. See docs/hosts.md#connect-with-ssh.")
     hidden_hosts = [host for hosts in groups[MAX_SHOWN_CAUSES:] for host in hosts]
     if hidden_hosts:
-        lines.append(f"  {show_hosts(hidden_hosts)}: see above.")
+        lines.append(f"  {show_hosts(hidden_hosts)}: other causes, which -v shows.")
     return lines
 
 

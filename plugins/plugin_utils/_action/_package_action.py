@@ -49,7 +49,7 @@ class PackageAction(_host_action.HostAction):
             return [to_one_line(str(holder)) for holder in holders[:MAX_HOLDERS]]
 
         def report(line: str) -> None:
-            self._display.display(f"{self.notes.task.host}: {line}")
+            self._display.detail(f"{self.notes.task.host}: {line}")
 
         timeout = float(self._templar.template(self.variables.get(TIMEOUT_VARIABLE, _locks.TIMEOUT)))
         try:

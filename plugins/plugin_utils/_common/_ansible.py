@@ -23,6 +23,7 @@ from ansible._internal._datatag._tags import Origin
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultHelper, VaultLib, VaultSecret, VaultSecretsContext
 from ansible.template import is_trusted_as_template
+from ansible.utils.display import Display
 
 _SECRETS_MODULE = "ansible.module_utils.secrets"
 _WARNINGS_MODULE = "ansible._internal._display_utils"
@@ -113,6 +114,11 @@ def get_command_line() -> Mapping[str, Any]:
 def get_setting(name: str) -> Any:
     """Return a setting of Ansible, by its name in C(ansible-config list). None if this version does not have it."""
     return getattr(constants, name, None)
+
+
+def is_output_quiet() -> bool:
+    """Return whether the callback quiet prints this run. With C(-v) it leaves that to Ansible."""
+    return get_setting("DEFAULT_STDOUT_CALLBACK") == "quorate.kubernetes.quiet" and not Display().verbosity
 
 
 def get_ansible_pid() -> int:
@@ -245,10 +251,26 @@ def load_action(action: Any, plugin: str, *, module: str, arguments: Mapping[str
     )
 
 
-def has_message(callback: Any, result: Any) -> bool:
-    """Return whether a result has warnings, or values that the default callback prints, such as a message of debug."""
-    warnings = result.result.get("warnings") or result.warnings
-    return bool(warnings or callback._run_is_verbose(result))
+def format_message(callback: Any, result: Any) -> str:
+    """Return what a task wants to be printed, as M(ansible.builtin.debug) does. Empty if there is nothing."""
+    if not callback._run_is_verbose(result):
+        return ""
+    message = result.result.get("msg")
+    lines = message if isinstance(message, list) else [message]
+    if all(isinstance(line, str) for line in lines):
+        return "\n".join(lines)
+    callback._clean_results(result.result, result.task.action)
+    return str(callback._dump_results(result.result, indent=2))
+
+
+def format_diff(callback: Any, diff: Any) -> str:
+    """Return the diff of a result as Ansible prints it."""
+    return str(callback._get_diff(diff))
+
+
+def print_warnings(callback: Any, result: Any) -> None:
+    """Print the warnings of the result that a callback is handling. Ansible prints each text only once."""
+    callback._handle_warnings(result.result)
 
 
 def get_uuid(play_or_task: Any) -> str:
@@ -265,6 +287,12 @@ def get_play_hosts(play: Any, *, all_batches: bool = False) -> list[str]:
     """Return the hosts of the batch that a play is about to run."""
     inventory = play.get_variable_manager()._inventory
     return [host.name for host in inventory.get_hosts(play.hosts, ignore_restrictions=all_batches)]
+
+
+def list_group(play: Any, name: str) -> list[str]:
+    """Return the hosts that are in a group by now, which tasks may have added."""
+    group = play.get_variable_manager()._inventory.groups.get(name)
+    return [host.name for host in group.get_hosts()] if group else []
 
 
 def is_encrypted_value(value: Any) -> bool:

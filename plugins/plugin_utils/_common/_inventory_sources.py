@@ -9,11 +9,11 @@ import glob
 import os
 import re
 import shlex
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ...module_utils._problem import Problem
-from . import _ansible
+from . import _ansible, _command
 
 
 def _is_ignored(name: str) -> bool:
@@ -63,7 +63,7 @@ def check_snapshots(cluster_directory: str, *, sources: Iterable[str]) -> list[P
             place="-i",
             what=f"Ansible reads the snapshots in {directory} as inventory, so an etcd node could run commands here",
             remedy="Name the inventory by its file, as in -i inventory/hosts.yml. "
-            "Or set ignore_patterns in ansible.cfg, see docs/get-started.md#make-runs-faster-and-quieter",
+            "Or set ignore_patterns in ansible.cfg, see docs/reference/files.md#do-not-pass-a-directory-to--i",
         )
     ]
 
@@ -73,20 +73,9 @@ def explain_warnings(pki: str, variables: Mapping[str, Mapping[str, Any]], *, so
     if not os.path.isdir(pki) or not is_read_as_inventory(pki, sources=sources):
         return []
     files = sorted({str(host_variables.get("inventory_file")) for host_variables in variables.values()})
-    options = format_options([file for file in files if os.path.isfile(file)])
+    options = " ".join(f"-i {shlex.quote(_command.shorten_path(file))}" for file in files if os.path.isfile(file))
     return [
         f"Ansible has tried to read the files in {pki} as inventory, which causes its warnings above. "
         f"Name the inventory file instead of its directory: {options}. "
-        "Or set ignore_patterns in ansible.cfg, see docs/get-started.md#make-runs-faster-and-quieter."
+        "Or set ignore_patterns in ansible.cfg, see docs/reference/files.md#do-not-pass-a-directory-to--i."
     ]
-
-
-def format_options(sources: Sequence[str]) -> str:
-    """Format the options that name the inventory of this run, with short paths, quoted for a shell."""
-    options = []
-    for source in sources:
-        path = str(source)
-        if os.path.exists(path):
-            path = min(path, os.path.relpath(path), key=len)
-        options.append(f"-i {shlex.quote(path)}")
-    return " ".join(options)

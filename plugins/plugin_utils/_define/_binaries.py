@@ -17,7 +17,6 @@ from ansible.plugins.action import ActionBase
 from ...module_utils import _version
 from ...module_utils._artifacts import _plan
 from ...module_utils._host_observation import Observation
-from .._common import _ansible, _inventory_sources
 from .._common._facts._cluster_topology import Topology
 from .._common._run_files import _run_folder
 from .._settings._versions import _trial, _versions
@@ -71,8 +70,7 @@ def build_resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str
     """Build the resolver that finds, downloads and verifies files for a host."""
     # Ansible creates this directory for each run, and deletes it at the end.
     memory = RequestCache(str(_run_folder.path("artifacts")), host=host)
-    inventory = _inventory_sources.format_options(_ansible.get_command_line().get("inventory") or ())
-    return ArtifactResolver(settings, check=check, progress=action._display.display, memory=memory, inventory=inventory)
+    return ArtifactResolver(settings, check=check, progress=action._display.detail, memory=memory)
 
 
 def list_image_archives(topology: Topology, *, host: str, further: bool = False) -> list[str]:

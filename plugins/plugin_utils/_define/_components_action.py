@@ -16,7 +16,6 @@ from typing import Any
 from ...module_utils._components import _model, _plan
 from ...module_utils._host_observation import Observation, Sections
 from .._action import _host_action, _printed_result
-from .._common import _inventory_sources
 from .._common._facts import _observation
 from .._common._run_files import _journal
 from .._plan._etcd import _damage_plan
@@ -106,7 +105,7 @@ def _execute_with_advice(task: _host_action.HostAction, host: str) -> dict[str, 
     result: dict[str, Any] = task.run_module("components", dict(task.arguments))
     failure = result.get("failure")
     if isinstance(failure, Mapping):
-        advice = _advise(failure, host, task.variables)
+        advice = _advise(failure, host)
         if advice:
             result["msg"] = f"{result.get('msg')}\n{advice}"
             result["failure"] = {**failure, "advice": advice}
@@ -115,7 +114,7 @@ def _execute_with_advice(task: _host_action.HostAction, host: str) -> dict[str, 
 
 def _display_lines(task: _host_action.HostAction, lines: list[str]) -> None:
     for line in lines:
-        task.display.display(line)
+        task.display.detail(line)
 
 
 def _note_changes(
@@ -167,13 +166,12 @@ def _correct_observation(returned: Sections, *, before: Observation, actions: Ma
     return {**returned, "restarts": restarts, "node": None, "objects": None}
 
 
-def _advise(failure: Mapping[str, Any], host: str, task_vars: Mapping[str, Any]) -> str:
+def _advise(failure: Mapping[str, Any], host: str) -> str:
     """Return what the user can do if a component has failed because its data is damaged; otherwise nothing."""
     component = str(failure.get("component"))
     journal = str(failure.get("journal"))
-    inventory = _inventory_sources.format_options(task_vars.get("ansible_inventory_sources") or [])
     for_etcd = _damage_plan.explain_failed_start(component, host, journal)
-    return for_etcd or _runtime_rebuild.advise(component, host=host, journal=journal, inventory=inventory)
+    return for_etcd or _runtime_rebuild.advise(component, host=host, journal=journal)
 
 
 def read_state(task: _host_action.HostAction) -> dict[str, Any]:

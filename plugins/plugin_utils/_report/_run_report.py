@@ -10,20 +10,28 @@ from __future__ import annotations
 
 import dataclasses
 import os
-from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import Any
+import re
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from typing import Any, TypeVar
 
 from ...module_utils._problem import show, show_hosts, strip_unprintable, to_one_line
 from .._action import _contact
 from .._action._contact_causes import ContactFailure
+from .._settings import _repetition
 
 # Plays of one file in this directory belong together.
 STAGES = "stages"
-# Lines about the hosts that were left out, and about a failure.
 SHOWN_HOSTS = 8
+SHOWN_FAILURES = 4
 SHOWN_MESSAGE = 20
+"""The number of lines of a message that the collection has not written."""
 # The role that fails with one of these has written the message.
 ASSERTIONS = ("ansible.builtin.assert", "ansible.builtin.fail")
+
+
+_VARYING_WORD = re.compile(r"\b(?=\w*\d)\w+")
+
+Item = TypeVar("Item")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -53,6 +61,7 @@ class Failure:
     Attributes:
         has_remedy: whether the message says what to do, such as to confirm the run, or to run another playbook.
         is_unreachable: whether Ansible could not connect to the host.
+        is_of_run: whether the collection has failed for all hosts, so that neither host nor task says anything.
     """
 
     host: str
@@ -60,6 +69,7 @@ class Failure:
     message: str
     has_remedy: bool = False
     is_unreachable: bool = False
+    is_of_run: bool = False
 
 
 def number_stages(paths: Sequence[str]) -> list[Stage]:
@@ -93,7 +103,7 @@ def describe_start(play: str, *, hosts: Collection[str], done: int, total: int, 
 
 def describe_step(title: str, *, seconds: float) -> str:
     """Format the line at the start of a step of a play."""
-    return f"  {title} (after {format_duration(seconds)})"
+    return f"{title} (after {format_duration(seconds)})"
 
 
 def describe_long_tasks(running: Iterable[Started], *, since: float, now: float, interval: float) -> list[str]:
@@ -126,7 +136,20 @@ def find_failed_item(result: Mapping[str, Any]) -> Mapping[str, Any]:
 
 def extract_message(result: Mapping[str, Any]) -> str:
     """Return the message of a failed task, or of the first failed item of its loop."""
-    return str(find_failed_item(result).get("msg") or result.get("censored") or "There is no message.")
+    failed = find_failed_item(result)
+    message = str(failed.get("msg") or result.get("censored") or "There is no message.")
+    # The message of a command has only its exit code.
+    output = str(failed.get("stderr") or failed.get("module_stderr") or failed.get("stdout") or "").strip()
+    return message if output in message else f"{message}\n{output}"
+
+
+def group_alike(items: Iterable[Item], *, describe: Callable[[Item], tuple[str, str]]) -> list[list[Item]]:
+    """Group failures whose texts differ only in hosts and numbers. C(describe) returns the host and the text of one."""
+    groups: dict[str, list[Item]] = {}
+    for item in items:
+        host, text = describe(item)
+        groups.setdefault(_VARYING_WORD.sub("", text.replace(host, "0")), []).append(item)
+    return list(groups.values())
 
 
 def has_remedy(action: str, result: Mapping[str, Any]) -> bool:
@@ -162,7 +185,7 @@ def summarize(
 
     Args:
         done: lines about the changes until then.
-        failures: the last failure of each failed host. The first one on a reachable host is reported in full.
+        failures: those that count, in their order. One that several hosts have is reported once.
         seconds: duration of the run.
         check: whether the run was in check mode.
         finished: whether the run has completed its plan on all other hosts.
@@ -182,7 +205,7 @@ def summarize(
         lines = [f"The run took {took}, and {outcome}.", *report]
     elif finished:
         lines = [*_describe_left_out(failures, took=took), *report]
-    elif _contact.HEADING in failures[0].message:
+    elif _contact.HEADING in failures[0].message and not _is_question(failures[0]):
         lines = [*_describe_failures(failures, took=took), *report]
     else:
         # The failure has another cause, which belongs in the last lines.
@@ -208,6 +231,11 @@ def describe_window_end(*, seconds: float) -> str:
     )
 
 
+def _is_question(failure: Failure) -> bool:
+    """Whether a preview waits for its confirmation. A host must not make its own failure look like that."""
+    return failure.is_of_run and _repetition.is_waiting_for_confirmation(_contact.remove_report(failure.message))
+
+
 def _is_explained(failure: Failure, problems: Mapping[str, ContactFailure]) -> bool:
     return failure.host in problems and failure.message.rstrip().endswith(str(problems[failure.host]))
 
@@ -221,31 +249,57 @@ def format_next_steps(steps: Sequence[str]) -> list[str]:
 
 def _describe_left_out(failures: Sequence[Failure], *, took: str) -> list[str]:
     lines = [f"The run took {took}, and has completed its plan on all hosts but these:"]
-    lines.extend(f"  {failure.host}: {to_one_line(failure.message)}" for failure in failures[:SHOWN_HOSTS])
-    hidden_hosts = [failure.host for failure in failures[SHOWN_HOSTS:]]
-    if hidden_hosts:
-        lines.append(f"  and {show_hosts(hidden_hosts)}, see above")
-    return lines
+    groups = _group_failures(failures)
+    for alike in groups[:SHOWN_FAILURES]:
+        first, *others = _format_message(alike[0])
+        lines.append(f"  {_show_hosts(alike)}: {first}")
+        lines.extend(f"    {line}" for line in others)
+    return lines + _describe_hidden(groups[SHOWN_FAILURES:])
 
 
 def _describe_failures(failures: Sequence[Failure], *, took: str) -> list[str]:
-    first, *others = failures
     lines = []
-    unreachable = [failure for failure in others if failure.is_unreachable]
-    if unreachable and not first.is_unreachable:
-        hosts = show_hosts(failure.host for failure in unreachable)
-        lines.append(f"Unreachable or left out: {hosts} ({to_one_line(unreachable[0].message)})")
-        others = [failure for failure in others if not failure.is_unreachable]
-    lines.append(f"The run failed after {took} on {first.host}, in the task {show(to_one_line(first.task))}:")
-    message = _contact.remove_report(first.message)
-    text = [f"  {strip_unprintable(line.expandtabs())}" for line in message.strip().splitlines()]
-    if len(text) > SHOWN_MESSAGE:
-        # The end often says what to do.
-        half = SHOWN_MESSAGE // 2
-        text = [*text[:half], f"  ({len(text) - 2 * half} more lines, see above)", *text[-half:]]
-    if others:
-        text.append(f"It also failed on {show_hosts(failure.host for failure in others)}.")
-    return lines + text
+    unreachable = [failure for failure in failures if failure.is_unreachable]
+    if unreachable and not failures[0].is_unreachable:
+        lines.append(f"Unreachable or left out: {_show_hosts(unreachable)} ({to_one_line(unreachable[0].message)})")
+        failures = [failure for failure in failures if not failure.is_unreachable]
+    groups = _group_failures(failures)
+    if len(groups) == 1 and _is_question(failures[0]):
+        return lines + _format_message(failures[0])
+    opening = f"The run failed after {took}"
+    for alike in groups[:SHOWN_FAILURES]:
+        first = alike[0]
+        place = "" if first.is_of_run else f" on {_show_hosts(alike)}, in the task {show(to_one_line(first.task))}"
+        lines.append(f"{opening}{place}:")
+        lines.extend(f"  {line}" for line in _format_message(first))
+        opening = "It also failed"
+    return lines + _describe_hidden(groups[SHOWN_FAILURES:])
+
+
+def _group_failures(failures: Iterable[Failure]) -> list[list[Failure]]:
+    return group_alike(failures, describe=lambda failure: (failure.host, failure.message))
+
+
+def _show_hosts(failures: Iterable[Failure]) -> str:
+    return show_hosts({failure.host for failure in failures}, most=SHOWN_HOSTS)
+
+
+def _describe_hidden(groups: Sequence[Sequence[Failure]]) -> list[str]:
+    hidden = [failure for alike in groups for failure in alike]
+    return [f"There are other errors on {_show_hosts(hidden)}, which -v shows."] if hidden else []
+
+
+def _format_message(failure: Failure) -> list[str]:
+    lines = split_lines(_contact.remove_report(failure.message).strip()) or [""]
+    if failure.has_remedy or len(lines) <= SHOWN_MESSAGE:
+        return lines
+    half = SHOWN_MESSAGE // 2
+    return [*lines[:half], f"({len(lines) - 2 * half} more lines, which -v shows)", *lines[-half:]]
+
+
+def split_lines(text: str) -> list[str]:
+    """Return the lines of a text that may come from a host, without control characters."""
+    return [strip_unprintable(line.expandtabs()) for line in text.splitlines()]
 
 
 def format_duration(seconds: float) -> str:

@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
+from ...module_utils._etcd import _quorum
 from ...module_utils._problem import show_hosts, to_one_line
 from .._action import _contact
 from .._action._contact_causes import ContactFailure
@@ -32,6 +33,7 @@ NOUNS = {"authority": "CA", "folder": "directory"}
 """The words for kinds that have another name in the journal."""
 PLURALS = {"directory": "directories"}
 INTERRUPTIONS = ("restart", "stop", "drain", "end_pods", "rebuild")
+REBOOT_TASK = "Reboot the host"
 BOOKKEEPING_TASKS = (
     "Record on the host that it has to reboot",
     "Record on the host that it is finished",
@@ -69,6 +71,8 @@ class Run:
     Attributes:
         changes: those of the real stages.
         is_check: whether the run is in check mode.
+        masters: those of the cluster.
+        members: the hosts of its etcd.
         new: the hosts that had no component.
         left_out: the workers that have failed, and that the run went on without.
         lost: the hosts that were unreachable, or have failed.
@@ -87,6 +91,8 @@ class Run:
 
     changes: Sequence[Change] = ()
     is_check: bool = False
+    masters: Collection[str] = ()
+    members: Collection[str] = ()
     new: Collection[str] = ()
     left_out: Collection[str] = ()
     lost: Collection[str] = ()
@@ -122,6 +128,15 @@ _HostsByItem = dict[tuple[_Operation, str], set[str]]
 
 def format_summary(run: Run) -> list[str]:
     """Return all lines of the summary."""
+    return [
+        *format_outcome(run),
+        *_contact.format_report(run.contact_failures),
+        *_run_report.format_next_steps(run.then),
+    ]
+
+
+def format_outcome(run: Run) -> list[str]:
+    """Return the lines that say what the run has done, and what it has left."""
     changes = format_changes(run)
     lines = []
     if changes or not run.done:
@@ -133,6 +148,8 @@ def format_summary(run: Run) -> list[str]:
     if downtimes := _restarts.summarize(_collect_restarts(run.changes)):
         lines.append("Downtime:")
         lines.extend(f"  {line}" for line in downtimes)
+    if run.is_check:
+        lines.extend(_predict_api_downtime(run))
     lines.extend(run.applications)
     lines.extend(run.done)
     lines.extend(f"Not in effect yet: {line}" for line in run.outdated[:SHOWN_LINES])
@@ -147,8 +164,7 @@ def format_summary(run: Run) -> list[str]:
         lines.append(f"Outside of the limit: {show_hosts(run.outside)}")
     lines.extend(f"Left alone: {line}." for line in run.in_maintenance[:SHOWN_LINES])
     lines.extend(run.postponed)
-    lines.extend(_contact.format_report(run.contact_failures))
-    return lines + _run_report.format_next_steps(run.then)
+    return lines
 
 
 def _format_heading(run: Run, *, has_changes: bool) -> str:
@@ -162,6 +178,23 @@ def _format_heading(run: Run, *, has_changes: bool) -> str:
     if run.left_out or run.lost or run.outside or run.in_maintenance:
         heading += " on the hosts that the run has compared"
     return f"{heading}."
+
+
+def _predict_api_downtime(run: Run) -> list[str]:
+    """Name each interruption of an API server or an etcd member that the cluster cannot do without."""
+    only_master = set(run.masters) if len(run.masters) == 1 else set()
+    needed_members = set(run.members) if len(run.members) == _quorum.compute_quorum(len(run.members)) else set()
+    needed = {"kube-apiserver": only_master, "etcd": needed_members}
+    hosts_by_cause: dict[str, set[str]] = {}
+    for change in run.changes:
+        if change.task.name == REBOOT_TASK and change.host in only_master | needed_members:
+            hosts_by_cause.setdefault("the host reboots", set()).add(change.host)
+        elif change.action in ("restart", "stop") and change.host in needed.get(change.name, ()):
+            hosts_by_cause.setdefault(f"{change.name} restarts", set()).add(change.host)
+    if not hosts_by_cause:
+        return []
+    causes = " and while ".join(f"{cause} ({show_hosts(hosts)})" for cause, hosts in hosts_by_cause.items())
+    return [f"The API will be down while {causes}, because nothing can take over."]
 
 
 def _collect_restarts(changes: Iterable[Change]) -> list[_restarts.Restart]:
@@ -207,7 +240,7 @@ def _truncate(lines: list[str]) -> list[str]:
     hidden_count = len(lines) - SHOWN_LINES
     if hidden_count <= 1:
         return lines
-    return [*lines[:SHOWN_LINES], f"  and {hidden_count} more, see the tasks above"]
+    return [*lines[:SHOWN_LINES], f"  and {hidden_count} more, which -v shows"]
 
 
 def _rank_line(line: tuple[_Operation, frozenset[str]], *, drains: bool) -> tuple[bool, bool, bool]:
@@ -248,8 +281,8 @@ def _split_into_items(change: Change, *, is_new: bool) -> Iterator[tuple[_Operat
         yield _Operation(change.action), ACTIONS[change.action]
     elif phrase := PHRASES.get((change.kind, change.name)):
         yield _Operation(change.action, reason=change.reason), phrase.format(action=change.action.replace("_", " "))
-    elif change.kind == TASK and change.host == CONTROL_NODE and 0 < len(change.details) <= SHOWN_NAMES:
-        for detail in change.details:
+    elif change.kind == TASK and change.host in (CLUSTER, CONTROL_NODE) and 0 < len(change.details) <= SHOWN_NAMES:
+        for detail in map(to_one_line, change.details):
             yield _Operation(detail), detail
     elif change.kind in (TASK, "etcd"):
         task_name = change.task.name

@@ -17,7 +17,7 @@ from typing import Any, Literal
 
 from ...module_utils._problem import show_hosts
 from .._action import _base, _contact
-from .._common import _inventory_sources
+from .._common import _command
 from .._common._facts import _cluster_topology, _observation
 from .._common._formats import _x509
 from .._common._run_files import _applications, _journal, _new_hosts, _run_folder
@@ -25,7 +25,7 @@ from .._observe import _outdated_pods
 from .._plan._run import _gate, _run_plan, _window
 from .._settings._hosts import _maintenance
 from .._settings._versions import _trial, _version_reach
-from . import _summary, _timers, _window_report
+from . import _ending, _summary, _timers, _window_report
 
 DONE = "done"
 """The file in the folder of the run with the lines that tasks have noted."""
@@ -67,13 +67,19 @@ def run(task: _base.Action, arguments: Arguments) -> dict[str, Any]:
         return {}
     run = _collect_run(arguments, task.variables)
     lines = _summary.format_summary(run)
-    task.display.display("\n".join(lines))
+    task.display.detail("\n".join(lines))
+    ending = _ending.Summary(
+        lines=lines,
+        outcome=_summary.format_outcome(run),
+        further_steps=[step for step in run.then if step not in (REPAIR, AFTER_STOP)],
+        absent=sorted({*run.left_out, *run.lost}),
+    )
+    _ending.add_summary(ending)
     if not run.is_check and (unapproved := _gate.describe_unapproved()):
         raise _base.Refused("\n".join([UNAPPROVED, *unapproved, AFTER_UNAPPROVED]))
     if failure := _applications.read_failure():
         raise _base.Refused(failure)
-    further_steps = [step for step in run.then if step not in (REPAIR, AFTER_STOP)]
-    return {"absent": sorted({*run.left_out, *run.lost}), "lines": lines, "next": further_steps}
+    return {"lines": lines}
 
 
 def _suggest_after_check(topology: _cluster_topology.Topology | None) -> str:
@@ -97,8 +103,8 @@ def _suggest_after_build(
     steps = []
     kubeconfigs = [change.name for change in changes if change.kind == "kubeconfig"]
     if kubeconfigs:
-        steps.append(f"Use the cluster: kubectl --kubeconfig {shlex.quote(kubeconfigs[0])} get nodes")
-    steps.append(f"Test it with pods: {_format_command('quorate.kubernetes.smoke_test', task_vars)}")
+        steps.append(f"Use the cluster with kubectl: export KUBECONFIG={shlex.quote(kubeconfigs[0])}")
+    steps.append(f"Test it with pods: {_command.format_playbook('smoke_test')}")
     return steps + _suggest_timers(topology, task_vars)
 
 
@@ -111,12 +117,15 @@ def _suggest_timers(topology: _cluster_topology.Topology, task_vars: Mapping[str
     expiry = time.strftime("%Y-%m-%d", time.gmtime(min(expiries))) if expiries else ""
     validity = f"valid until {expiry}; " if expiry else ""
     timers = _timers.find_timers(task_vars.get("ansible_inventory_sources") or [])
-    schedule_renewal = _format_command("quorate.kubernetes.schedule_renewal --become", task_vars)
-    schedule_backup = _format_command("quorate.kubernetes.schedule_backup --become", task_vars)
-    renewal = _timers.describe_renewal(timers.renewal, remedy=schedule_renewal)
+    schedule_renewal = _command.format_playbook("schedule_renewal", "--become")
+    schedule_backup = _command.format_playbook("schedule_backup", "--become")
     authorities = task_vars["hostvars"][topology["masters"][0]].get("ansible_facts", {}).get("pki_authorities", {})
-    if expiry in [authority.get("not_after") for authority in authorities.values()]:
-        renewal = _timers.NO_RENEWAL_NEEDED
+    renewal = _timers.describe_renewal(
+        timers.renewal,
+        remedy=schedule_renewal,
+        seconds_left=min(expiries, default=0) - time.time(),
+        ends_with_ca=expiry in [authority.get("not_after") for authority in authorities.values()],
+    )
     members_upload = "uploads" in topology["remote"]
     return [
         f"Certificates: {validity}{renewal}",
@@ -124,17 +133,12 @@ def _suggest_timers(topology: _cluster_topology.Topology, task_vars: Mapping[str
     ]
 
 
-def _suggest_in_trial(topology: _cluster_topology.Topology | None, task_vars: Mapping[str, Any]) -> list[str]:
+def _suggest_in_trial(topology: _cluster_topology.Topology | None) -> list[str]:
     """Return the two ways out of a trial, if the playbook upgrade leaves the cluster in one."""
     version = _cluster_topology.get_trial_version(topology) if topology else ""
     if not version or not _run_plan.load().cluster.playbook.upgrades:
         return []
-    return _trial.describe_ways_out(version, command=_format_command("quorate.kubernetes.upgrade", task_vars))
-
-
-def _format_command(playbook: str, task_vars: Mapping[str, Any]) -> str:
-    inventory = _inventory_sources.format_options(task_vars.get("ansible_inventory_sources") or [])
-    return f"ansible-playbook {inventory} {playbook}"
+    return _trial.describe_ways_out(version, command=_command.format_playbook("upgrade"))
 
 
 def _describe_outdated_pods(topology: _cluster_topology.Topology | None, task_vars: Mapping[str, Any]) -> list[str]:
@@ -219,17 +223,19 @@ def _collect_run(arguments: Arguments, task_vars: Mapping[str, Any]) -> _summary
         # A restore on empty masters looks like a new cluster, but has its own next step.
         playbook_steps = [step for step in arguments.next if step]
         next_steps.extend(playbook_steps or _suggest_after_build(topology, changes, task_vars))
-        next_steps.extend(_suggest_in_trial(topology, task_vars))
+        next_steps.extend(_suggest_in_trial(topology))
     elif changes:
         next_steps.append(_suggest_after_check(topology))
     next_steps.extend(dict.fromkeys(_run_folder.read_entries(_run_folder.NEXT_STEPS)))
     if outdated:
-        command = _format_command("quorate.kubernetes.site", task_vars)
+        command = _command.format_playbook("site")
         next_steps.append(f"drain these nodes and replace their pods: {command} {_outdated_pods.DRAIN_OPTION}")
 
     return _summary.Run(
         changes=changes,
         is_check=is_check,
+        masters=topology["masters"] if topology else (),
+        members=topology["etcd"] if topology else (),
         new={host for host in changed_hosts if _new_hosts.is_new(host)},
         left_out=left_out,
         lost=lost,

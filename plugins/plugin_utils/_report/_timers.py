@@ -24,7 +24,8 @@ _INVENTORY_OPTION = re.compile(
     r" (?:--inventory[= ]|-i ?)(/.*?)(?= --?[a-z]| quorate\.| /\S+\.ya?ml(?: |$)| ;|$)", re.M
 )
 
-NO_RENEWAL_NEEDED = "they last as long as their CA"
+FAR_SECONDS = 2 * 365 * 86400
+"""An expiry that is further away is no reason to install a timer."""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -114,8 +115,15 @@ def _includes(sources: Sequence[str], wanted: Sequence[str]) -> bool:
     return bool(wanted) and all(map(is_included, wanted))
 
 
-def describe_renewal(timer: str | None, *, remedy: str) -> str:
-    return f"the timer {timer} renews them" if timer else f"no timer on this control node renews them: {remedy}"
+def describe_renewal(timer: str | None, *, remedy: str, seconds_left: float, ends_with_ca: bool) -> str:
+    """Say what renews the certificates, given when the first one expires."""
+    if ends_with_ca:
+        return "they last as long as their CA"
+    if timer:
+        return f"the timer {timer} renews them"
+    if seconds_left > FAR_SECONDS:
+        return "they need no renewal for years"
+    return f"no timer on this control node renews them: {remedy}"
 
 
 def describe_backup(timer: str | None, *, members_upload: bool, remedy: str) -> str:

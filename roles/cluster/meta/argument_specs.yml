@@ -37,7 +37,7 @@ argument_specs:
       cluster_pod_network:
         description:
           - IPv4 network of the pods. Each node gets a /24 of it.
-          - A new cluster gets 10.244.0.0/14, which has room for 1,024 nodes, or 10.244.0.0/16 if that conflicts with the inventory.
+          - A new cluster gets 10.244.0.0/14, or 10.244.0.0/16 if that conflicts with the inventory.
             A running cluster keeps the network that it was built with.
         type: str
         default: 10.244.0.0/16
@@ -229,15 +229,15 @@ argument_specs:
       cluster_plan_approved:
         description:
           - A file that O(cluster_plan_json) has written. C(site) and C(upgrade) stop before the first change if their plan differs from it.
-          - Other playbooks ignore it.
-          - V(none) turns it off. An empty value is refused.
+          - Other playbooks ignore it. If it is not set, a run needs no approved plan.
+          - V(none) turns it off. An empty value is refused if you set it yourself.
         type: path
         default: ''
       cluster_window_end:
         description:
           - The time after which C(upgrade) and C(reboot) begin no host, such as V(04:00) or V(2027-03-01T04:00+01:00). Other playbooks ignore it.
           - A time without a date is at most 12 hours ahead. The page docs/maintenance.md#upgrade-or-reboot-in-a-maintenance-window explains it.
-          - V(none) turns it off. An empty value is refused.
+          - If it is not set, a run has no window. V(none) turns it off. An empty value is refused if you set it yourself.
         type: str
         default: ''
       cluster_window_timezone:

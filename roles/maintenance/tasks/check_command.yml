@@ -2,9 +2,15 @@
 - name: Check that one host is named
   ansible.builtin.assert:
     that: __maintenance_names | length == 1
-    fail_msg: >-
-      Nothing was changed. Either take a host out with -e maintenance_take_out=NAME, or bring one back with -e maintenance_bring_back=NAME.
+    fail_msg: |-
+      Nothing was changed, because the run needs exactly one of these options. Usage:
+        -e maintenance_take_out=NAME    drains a host, and leaves it out of all runs
+        -e maintenance_bring_back=NAME  ends that
+      This example previews the first:
+        {{ 'maintenance' | quorate.kubernetes.call('_common/_command.py:format_playbook', '-e maintenance_take_out=' ~ __maintenance_example, '--check') }}
     quiet: true
+  vars:
+    __maintenance_example: "{{ __maintenance_known | last | default('NAME') | quote }}"
 
 - name: Check that the inventory has the host
   ansible.builtin.assert:

@@ -18,7 +18,7 @@ argument_specs:
       pki_passphrase:
         description:
           - Passphrase that encrypts the keys in O(pki_directory). At least 16 characters. Keep it in a vault.
-          - An empty value is refused.
+          - If it is not set, the keys are not encrypted. An empty value is refused if you set it yourself.
         type: str
         no_log: true
         default: ''
@@ -232,7 +232,8 @@ argument_specs:
       pki_archive_passphrase:
         description:
           - Passphrase of the archives. By default O(pki_passphrase). Store it separately from the archives.
-          - An empty value is refused by C(backup) and by the playbooks that rotate. Empty for none in other playbooks.
+          - Empty for no passphrase, with which no run can write an archive. C(backup) and the playbooks that rotate have to write one.
+          - An empty value is refused by these playbooks, if you set it yourself.
         type: str
         no_log: true
         default: '{{ pki_passphrase }}'

@@ -2,7 +2,14 @@
 - name: Check that a user is named
   ansible.builtin.assert:
     that: pki_user | length > 0
-    fail_msg: "Nothing was written, because no user is named. Add -e pki_user=NAME"
+    fail_msg: |-
+      Nothing was written, because no user is named. Usage:
+        -e pki_user=NAME              the user of the kubeconfig
+        -e pki_user_namespace=NAME    where they get the role {{ pki_user_role }}
+        -e pki_user_groups=NAME,NAME  their groups
+        -e pki_user_revoke=true       revokes their kubeconfigs instead
+      This example previews a kubeconfig:
+        {{ 'kubeconfig' | quorate.kubernetes.call('_common/_command.py:format_playbook', '-e pki_user=anna -e pki_user_namespace=default --check') }}
     quiet: true
 
 - name: Check that the kubeconfig of an administrator is not overwritten

@@ -3,7 +3,7 @@
   vars:
     __pki_observed: "{{ ansible_play_hosts | map('extract', hostvars, ['ansible_facts', 'host_observation', 'certificates']) | list }}"
     __pki_unbuilt: "{{ ansible_play_hosts | zip(__pki_observed) | rejectattr('1') | map('first') | list }}"
-    __pki_site_command: "ansible-playbook {{ __pki_inventories | map('quote') | join(' ') }} quorate.kubernetes.site"
+    __pki_site_command: "{{ 'site' | quorate.kubernetes.call('_common/_command.py:format_playbook') }}"
   block:
     - name: Fail if no host has certificates
       ansible.builtin.fail:

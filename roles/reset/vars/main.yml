@@ -44,8 +44,12 @@ __reset_volumes: >-
   {{ (__reset_api_volumes if 'volumes' in __reset_read else __reset_disk_volumes)
   | quorate.kubernetes.call('_plan/_rollout/_volume_report.py:format_text', ansible_play_hosts) }}
 
-__reset_question: "{{ __reset_question_with_volumes if __reset_volumes else 'To confirm, add -e reset_confirmed=true' }}"
+__reset_question: "{{ __reset_question_with_volumes if __reset_volumes else __reset_confirmation }}"
 __reset_question_with_volumes: |-
   The cluster loses these volumes. Their data stays on the hosts, and no etcd snapshot has it:
   {{ __reset_volumes }}
-  Copy the data that you need. To confirm, add -e reset_confirmed=true -e reset_abandon_volumes=true
+  Copy the data that you need.
+  {{ __reset_confirmation }}
+__reset_confirmation: >-
+  {{ 'reset_confirmed=true'
+  | quorate.kubernetes.call('_settings/_repetition.py:ask_to_confirm', *(['reset_abandon_volumes=true'] if __reset_volumes else [])) }}

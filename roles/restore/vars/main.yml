@@ -53,13 +53,15 @@ __restore_source_problem: >-
   else 'restore_sha256 is for a snapshot. Leave out either that or restore_from=members.' if __restore_from_members and restore_sha256
   else 'restore_members needs -e restore_from=members' if __restore_members and not __restore_from_members
   else 'restore_members has hosts that are neither masters nor etcd nodes: ' ~ __restore_strangers | join(', ') if __restore_strangers
-  else 'no snapshot is named. ' ~ __restore_usage if not __restore_from_members and not restore_snapshot
+  else 'no snapshot is named. Usage:' ~ __restore_newline ~ __restore_usage if not __restore_from_members and not restore_snapshot
   else '' }}
 
-__restore_usage: >-
-  If an etcd member still has its data, -e restore_from=members loses least.
-  Otherwise name a snapshot on the control node with -e restore_snapshot=PATH, or the newest one with -e restore_snapshot=latest.
-  The playbooks save snapshots in {{ __restore_snapshots }}.
+__restore_usage: |2-
+    -e restore_from=members     loses least, if an etcd member still has its data
+    -e restore_snapshot=latest  takes the newest snapshot
+    -e restore_snapshot=PATH    takes this one. The playbooks save them in {{ __restore_snapshots }}
+  This example previews a restore, and asks for a confirmation:
+    {{ 'restore' | quorate.kubernetes.call('_common/_command.py:format_playbook', '-e restore_snapshot=latest') }}
 
 __restore_notes: "{{ ([] if __restore_is_copy else __restore_survivors.notes) + __restore_source.notes + __restore_access.notes }}"
 __restore_member_summary: "the etcd data of {{ __restore_survivors.host | default('') }}."
@@ -75,17 +77,18 @@ __restore_copy_question: |-
   (written {{ __restore_source.modified }}).
   {{ __restore_notes | join(__restore_newline) }}
   All that the cluster {{ cluster_topology.name }} has so far is replaced, and its pods end. Former data of etcd is renamed on the hosts and kept.
-  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_sha256_option }}
+  {{ __restore_confirmation }}
 __restore_own_question: |-
   Nothing was changed. This run would restore the cluster {{ cluster_topology.name }} from {{ __restore_summary }}
   {{ (__restore_notes + [__restore_state]) | join(__restore_newline) }}
   All API servers ({{ cluster_topology.masters | join(', ') }}) and etcd members stop meanwhile. Pods keep running until controllers act on the old state.
   On a node whose address has changed, all pods are restarted.
   A new etcd cluster replaces the old one, on {{ cluster_topology.etcd | join(', ') }}. The former data is renamed on the hosts and kept.
-  To confirm, add -e restore_confirmed={{ cluster_topology.name }}{{ __restore_sha256_option }}{{ __restore_keep_option }}
+  {{ __restore_confirmation }}
 
-__restore_sha256_option: "{{ '' if __restore_from_members else ' -e restore_sha256=' ~ __restore_source.sha256 }}"
-__restore_keep_option: "{{ ' -e restore_keep_kubeconfigs=true' if restore_keep_kubeconfigs | bool else '' }}"
+__restore_confirmation: >-
+  {{ ('restore_confirmed=' ~ cluster_topology.name) | quorate.kubernetes.call('_settings/_repetition.py:ask_to_confirm', *__restore_pinned) }}
+__restore_pinned: "{{ [] if __restore_from_members else ['restore_sha256=' ~ __restore_source.sha256] }}"
 
 __restore_newline: "\n"
 __restore_state: >-

@@ -2,8 +2,12 @@
 - name: Check that a namespace or an object is named
   ansible.builtin.assert:
     that: restore_objects_namespace | length > 0 or __restore_objects_names | length > 0
-    fail_msg: >-
-      Nothing was changed. Name a namespace with -e restore_objects_namespace=NAME. For single objects, add -e restore_objects_names=KIND/NAME.
+    fail_msg: |-
+      Nothing was changed, because no objects are named. Usage:
+        -e restore_objects_namespace=NAME   restores what a namespace has lost
+        -e restore_objects_names=KIND/NAME  restores single objects
+      This example previews a restore, and asks for a confirmation:
+        {{ 'restore_objects' | quorate.kubernetes.call('_common/_command.py:format_playbook', '-e restore_objects_namespace=default') }}
     quiet: true
 
 - name: Look for the snapshots of the members

@@ -58,6 +58,7 @@
     coredns: "{{ addons_coredns | default(omit) }}"
     directory: "{{ status_directory }}"
     drill_days: "{{ status_drill_days }}"
+    kubeconfig: "{{ pki_admin_kubeconfig | default(cluster_topology.directory ~ '/admin.kubeconfig') }}"
     pki_directory: "{{ status_pki_directory }}"
     renew_before_days: "{{ pki_renew_before_days | default(omit) }}"
     wait: "{{ status_wait }}"

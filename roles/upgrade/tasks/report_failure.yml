@@ -3,3 +3,4 @@
 - name: Report the failure, and what to run next
   ansible.builtin.fail:
     msg: "{{ (groups.get('nodes_failed', []) + [inventory_hostname]) | unique | quorate.kubernetes.failure_report(hostvars) }}"
+  vars: {__cluster_names_hosts: true}

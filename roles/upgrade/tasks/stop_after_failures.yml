@@ -11,6 +11,7 @@
         msg: |-
           No further node was changed, because the canary has failed.
           {{ (__upgrade_failed + lookup('quorate.kubernetes.plan', 'left_out')) | quorate.kubernetes.failure_report(hostvars) }}
+      vars: {__cluster_names_hosts: true}
       when: lookup('quorate.kubernetes.plan', 'run.has_failed_canary')
 
     - name: Stop if too many nodes have failed
@@ -20,6 +21,7 @@
           No further node was changed, because {{ __upgrade_failed | length }} failed and upgrade_max_failures is {{ upgrade_max_failures }}.
           {{ __upgrade_failed | quorate.kubernetes.failure_report(hostvars) }}
         quiet: true
+      vars: {__cluster_names_hosts: true}
       when: __upgrade_failed | length > 0
 
     - name: Stop if a hook on a failed node has brought facts that shadow variables

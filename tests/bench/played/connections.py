@@ -37,6 +37,7 @@ def take_step(host: Machine, given: dict) -> dict:
         "is_running": host.runs("etcd") or host.runs("kubelet"),
         "ports": [port for port in given["ports"] if port in listeners or host.runs(COMPONENTS.get(port, ""))],
         "runs_flannel": host.runs("flanneld"),
+        "has_stopped_firewall": False,
         "pod_addresses": [
             str(network[_get_number(host) % network.num_addresses]) for network in _list_pod_networks(host)
         ],

@@ -32,6 +32,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._status import 
     _reader,
     _terminating,
 )
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._command import Commands
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._copy import _policies
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _findings,
@@ -229,7 +230,7 @@ def test_what_is_not_read_is_not_healthy(cluster, status, monkeypatch):
     large = _report.build_report(status.facts("terminating"))
     assert (large["findings"], large["categories"]["workloads"]) == ([], "unknown")
     assert ("unknown", "? not checked: objects in Terminating (the pods after the first 5)") in _text.format_lines(
-        large
+        large, commands=Commands()
     )
 
 
@@ -567,7 +568,7 @@ def test_leader_that_does_not_renew(status):
     assert status("leaders") == [
         "broken: kube-scheduler has no working leader: m2 does not renew the Lease, and no other takes it"
     ]
-    assert status.commands == ["ssh root@m2 journalctl --unit=kube-scheduler --lines=50"]
+    assert status.commands == ["ansible m2 -m shell -a 'journalctl --unit=kube-scheduler --lines=50'"]
 
 
 def test_leader_with_a_slow_clock_is_no_finding(cluster, status, monkeypatch):

@@ -453,9 +453,7 @@ class Checkout:
         }
         settings.update(cache=str(self.folder / "cache"), lock_file=str(self.file))
         memory = RequestCache(str(self.folder / "run"), host="m1")
-        resolver = ArtifactResolver(
-            settings, check=False, progress=print, memory=memory, inventory="-i inventory/hosts.yml"
-        )
+        resolver = ArtifactResolver(settings, check=False, progress=print, memory=memory)
         return resolver.resolve(wanted, everything=wanted, observed={})
 
 

@@ -25,7 +25,7 @@ from tests.manual.reader import Reader, blocks
 from .harness import HERE, ROOT, lab
 
 ADDRESS = "192.168.231.11"
-PLAYBOOK = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes."
+PLAYBOOK = "ansible-playbook quorate.kubernetes."
 CONNECTED = "the cluster is not built yet"
 WITH_CALLBACKS = """\
 [defaults]

@@ -13,7 +13,7 @@ from tests.manual.reader import Reader
 
 pytestmark = pytest.mark.long
 
-ON_HOST = "ansible -i inventory/hosts.yml all -m shell -a"
+ON_HOST = "ansible all -m shell -a"
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ import pytest
 
 from tests.manual import examples, pages, shell
 
-SITE = "ansible-playbook -i inventory/hosts.yml quorate.kubernetes.site"
+SITE = "ansible-playbook quorate.kubernetes.site"
 ALL = "# inventory/group_vars/all.yml"
 FOUR_MASTERS = "# inventory/hosts.yml\nmasters: {hosts: {'192.0.2.[1:4]': {}}}\nworkers: {hosts: {192.0.2.5: {}}}"
 
@@ -46,8 +46,8 @@ def test_output_is_filled_in():
         ("sh", f"{SITE} --dry-run", "unrecognized arguments: --dry-run"),
         ("sh", "ansible-vault make secret.yml", "invalid choice"),
         ("sh", f"A=b {SITE}s | tee log", "no playbook quorate.kubernetes.sites"),
-        ("sh", "ansible-playbook quorate.kubernetes.site", "has no -i"),
-        ("sh", "ansible-playbook -i inventories/lab quorate.kubernetes.site", "-i inventories/lab is neither"),
+        ("sh", "ansible-playbook -i inventory/hosts.yml site.yml", "needs no -i"),
+        ("sh", "ansible-playbook -i inventories/lab quorate.kubernetes.site", "-i inventories/lab is no file"),
         ("sh", f"{SITE} \\\n  -e dry_run=true", "no variable dry_run"),
         ("sh", f"{SITE} -e status_wait=soon", "status_wait"),
         ("sh", f"{SITE} -e @absent.yml", "absent.yml"),

@@ -10,7 +10,18 @@ from tests.gate import moved
 from tests.gate.pages import ADDRESS
 from tests.manual import pages
 
-CODE = ("changelogs/fragments", "extensions", "inventories", "lab", "meta", "molecule", "playbooks", "plugins", "roles")
+CODE = (
+    "changelogs/fragments",
+    "examples",
+    "extensions",
+    "inventories",
+    "lab",
+    "meta",
+    "molecule",
+    "playbooks",
+    "plugins",
+    "roles",
+)
 SUFFIXES = (".j2", ".py", ".sh", ".yml")
 
 

@@ -36,7 +36,7 @@ def test_encrypted_passphrase_replaces_the_plain_line(reader, tmp_path):
     reader.write(
         "check.yml", "[{hosts: m1, gather_facts: no, tasks: [assert: {that: pki_passphrase == 'long and secret'}]}]"
     )
-    assert "ok=1" in reader.type("ansible-playbook -i inventory/hosts.yml check.yml").output
+    assert "ok=1" in reader.type("ansible-playbook check.yml").output
 
 
 def test_archive_whose_passphrase_ends_with_white_space_opens(reader):

@@ -323,7 +323,7 @@ def test_only_master_is_taken_out_with_a_warning(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("arguments", "message"),
     [
-        pytest.param([], "Either take a host out", id="no host"),
+        pytest.param([], "-e maintenance_take_out=NAME", id="no host"),
         pytest.param(["-e", "maintenance_take_out=m1 maintenance_bring_back=m2"], "Either take", id="both", marks=long),
         pytest.param(["-e", "maintenance_take_out=m1,m2"], "has no host m1,m2", id="two hosts", marks=long),
         pytest.param(["-e", "maintenance_take_out=m1", "--limit=m1"], "Leave out --limit", id="limit", marks=long),

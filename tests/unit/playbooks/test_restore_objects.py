@@ -16,7 +16,7 @@ def test_bad_input_reaches_no_master(tmp_path):
     cluster.playbook("site").ok()
     cluster.playbook("backup").ok()
     for setting, reason in (
-        ("namespace=", "Name a namespace"),
+        ("namespace=", "-e restore_objects_namespace=NAME"),
         ("names=web", "a kind and a name"),
         ("namespace=typo", "no namespace typo"),
     ):

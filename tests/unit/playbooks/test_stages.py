@@ -168,7 +168,7 @@ def test_lost_connection_is_reported_and_stops_the_run(plan: Mapping[str, str], 
     assert "m1: it became unreachable" not in output
     assert code != 0, output
     assert "m2: The connection to this host was lost: no route to host" in output, output
-    assert "continue with this command" in output
+    assert "To continue, run this command" in output
     assert calls[-1] == lost
 
 

@@ -101,7 +101,7 @@ USES = [
 
 
 def check_inventory(folder: Path, use: dict[str, Any], *arguments: str) -> subprocess.CompletedProcess[str]:
-    shutil.copytree(ROOT / "inventories/stacked", folder / "inventory")
+    shutil.copytree(ROOT / "examples/cluster/inventory", folder / "inventory")
     show = {"ansible.builtin.debug": {"msg": "{{ cluster_topology.masters | length }} masters"}}
     play = {"hosts": "localhost:all", "gather_facts": False, "any_errors_fatal": True, **use, "post_tasks": [show]}
     return run(folder, [play], "-i", "inventory/hosts.yml", *arguments)

@@ -87,5 +87,5 @@ def _format_list(heading: str, entries: list[str]) -> list[str]:
         return []
     lines = sorted(f"  {to_one_line(entry)}" for entry in entries)
     if len(lines) > SHOWN:
-        lines[SHOWN:] = [f"  and {len(lines) - SHOWN} more, which the tasks above show with -v"]
+        lines[SHOWN:] = [f"  and {len(lines) - SHOWN} more, which -v shows"]
     return [heading, *lines]

@@ -71,6 +71,11 @@ class HidingDisplay:
     def display(self, msg: str, *arguments: Any, **options: Any) -> None:
         Display().display(hide(msg), *arguments, **options)
 
+    def detail(self, msg: str) -> None:
+        """Print what the quiet output leaves out, because its summary has the result."""
+        if not _ansible.is_output_quiet():
+            self.display(msg)
+
     def warning(self, msg: str, *arguments: Any, **options: Any) -> None:
         Display().warning(hide(msg), *arguments, **options)
 

@@ -49,7 +49,6 @@ class ArtifactResolver:
         check: check mode. Nothing is pinned, and only files for the control node itself are downloaded.
         progress: gets a line for each download.
         memory: shares the results of requests with the other hosts of the run.
-        inventory: the options that name the inventory of the run, for commands in errors.
     """
 
     def __init__(
@@ -59,7 +58,6 @@ class ArtifactResolver:
         check: bool,
         progress: Callable[[str], None],
         memory: RequestCache,
-        inventory: str = "",
     ) -> None:
         self._settings = settings
         self._source = settings["source"]
@@ -81,7 +79,6 @@ class ArtifactResolver:
             lock={},
             lock_file=self._lock_file.path,
             accepted=settings["accept_unpinned"],
-            inventory=inventory,
         )
 
     def resolve(

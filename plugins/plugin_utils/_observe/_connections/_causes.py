@@ -45,6 +45,13 @@ class Cause:
     hosts: str = "directions"
 
 
+STOPPED_FIREWALL = Cause(
+    "pod-firewall is stopped on {}, so its rules drop the tunnel of new nodes.",
+    ("Run site without --limit, which starts it.",),
+    hosts="sources",
+)
+
+
 def has_failed(attempt: PodAttempt, *, is_new: bool) -> bool:
     """Whether a connection through the pod network shows a fault.
 
@@ -73,7 +80,13 @@ def confirm(answers: Mapping[str, Answers]) -> list[Failure]:
     return confirmed
 
 
-def describe(failures: Collection[Failure], peers: Mapping[str, Sequence[str]]) -> tuple[list[str], list[str]]:
+def list_stopped_firewalls(answers: Mapping[str, Answers]) -> set[str]:
+    return {name for name, answer in answers.items() if answer.before and answer.before["has_stopped_firewall"]}
+
+
+def describe(
+    failures: Collection[Failure], peers: Mapping[str, Sequence[str]], *, stopped_firewalls: Collection[str] = ()
+) -> tuple[list[str], list[str]]:
     """Return a sentence for each cause, and the remedies."""
     without_route = {
         frozenset((failure.path.source, failure.path.target))
@@ -86,7 +99,11 @@ def describe(failures: Collection[Failure], peers: Mapping[str, Sequence[str]]) 
         # Its peer has no route for the replies.
         if failure.attempt and failure.attempt["route"] != NO_ROUTE and frozenset(pair) in without_route:
             continue
-        pairs_by_cause[_find_cause(failure)].add(pair)
+        stopped = [host for host in pair if host in stopped_firewalls]
+        if stopped and failure.attempt and failure.attempt["route"] in TUNNELS:
+            pairs_by_cause[STOPPED_FIREWALL].update((host, host) for host in stopped)
+        else:
+            pairs_by_cause[_find_cause(failure)].add(pair)
     sentences = [cause.what.format(_describe_hosts(cause, pairs, peers)) for cause, pairs in pairs_by_cause.items()]
     remedies = [remedy for cause in pairs_by_cause for remedy in cause.remedies]
     return sentences, list(dict.fromkeys(remedies))

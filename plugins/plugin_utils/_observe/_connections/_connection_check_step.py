@@ -10,7 +10,8 @@ not be checked becomes a next step in the summary of the run.
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Mapping, Sequence
+import functools
+from collections.abc import Callable, Mapping, Sequence
 from typing import Annotated, Any
 
 from ....module_utils._problem import show_hosts
@@ -18,7 +19,7 @@ from ..._action import _base
 from ..._common._arguments import Choices
 from ..._common._facts import _cluster_topology
 from ..._common._run_files import _run_folder
-from ..._plan._run import _model, _run_plan
+from ..._plan._run import _run_plan
 from . import _answers, _causes, _gaps
 from ._answers import Failure
 
@@ -28,6 +29,9 @@ HEADINGS = {
 }
 REPEAT = "Then run the same command again. See docs/hosts.md#how-a-run-checks-the-network."
 MAX_SHOWN_UNCHECKED = 3
+
+Describe = Callable[[Sequence[Failure]], tuple[list[str], list[str]]]
+"""Returns the causes of failures, and their remedies."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -48,14 +52,16 @@ def run(task: _base.Action, arguments: Arguments) -> dict[str, Any]:
 
     left_out = {}
     if failures or unchecked:
-        report = _format_report(stage, failures, unchecked, connections)
+        stopped = _causes.list_stopped_firewalls(answers)
+        describe = functools.partial(_causes.describe, peers=connections.peers, stopped_firewalls=stopped)
+        report = _format_report(stage, failures, unchecked, describe)
         workers = set(plan.cluster.only_workers).intersection(connections.new)
         room = plan.cluster.may_leave_out - len(_run_plan.build_view(task.variables)["run"]["failed"]) - len(unchecked)
         blamed = _causes.blame_workers(failures, workers=workers, most=room)
         if room < 0 or not workers.issuperset(unchecked) or (failures and not blamed):
             raise _base.Refused(report)
         task.display.warning(report.partition("\n")[2])
-        left_out = {**unchecked, **{name: _describe_worker(name, failures, connections) for name in blamed}}
+        left_out = {**unchecked, **{name: _describe_worker(name, failures, describe) for name in blamed}}
     if stage == _answers.NETWORK:
         # A warning would be far from the end of the output.
         _run_folder.append(
@@ -65,10 +71,8 @@ def run(task: _base.Action, arguments: Arguments) -> dict[str, Any]:
     return {"left_out": left_out}
 
 
-def _format_report(
-    stage: str, failures: Sequence[Failure], unchecked: Mapping[str, str], plan: _model.Connections
-) -> str:
-    sentences, remedies = _causes.describe(failures, plan.peers)
+def _format_report(stage: str, failures: Sequence[Failure], unchecked: Mapping[str, str], describe: Describe) -> str:
+    sentences, remedies = describe(failures)
     names = sorted(unchecked)
     sentences += [f"{name} could not be checked: {unchecked[name]}" for name in names[:MAX_SHOWN_UNCHECKED]]
     if names[MAX_SHOWN_UNCHECKED:]:
@@ -78,8 +82,8 @@ def _format_report(
     return "\n".join([HEADINGS[stage], *(f"- {sentence}" for sentence in sentences), *remedies, REPEAT])
 
 
-def _describe_worker(name: str, failures: Sequence[Failure], plan: _model.Connections) -> str:
+def _describe_worker(name: str, failures: Sequence[Failure], describe: Describe) -> str:
     own_failures = [failure for failure in failures if name in (failure.path.source, failure.path.target)]
-    sentences, remedies = _causes.describe(own_failures, plan.peers)
+    sentences, remedies = describe(own_failures)
     # The summary has one short line for the worker. The warning before it has all remedies.
     return " ".join([*sentences, remedies[0]])

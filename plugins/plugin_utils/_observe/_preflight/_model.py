@@ -11,6 +11,7 @@ from typing import Any
 
 from ....module_utils._host_observation import Observation
 from ....module_utils._problem import Finding, strip_unprintable
+from ..._common import _command
 from ..._common._facts._cluster_topology import Host, Topology
 
 
@@ -35,10 +36,9 @@ class VersionChange:
 class CommandLine:
     """What a suggested command takes over from that of the run. Values of extra variables may be secret."""
 
-    inventory: str = ""  # the options that name it
+    commands: _command.Commands = dataclasses.field(default_factory=_command.Commands)
     limit: str = ""
     variable_names: Collection[str] = ()
-    variable_files: Sequence[str] = ()  # each with its @
 
 
 @dataclasses.dataclass(frozen=True)

@@ -16,7 +16,7 @@ from typing import Any
 
 from ....module_utils._problem import ERROR, NOTE, WARNING
 from ..._action import _base
-from ..._common import _ansible, _inventory_sources
+from ..._common import _ansible, _command
 from ..._common._facts import _cluster_topology, _observation
 from ..._common._facts._cluster_topology import Topology
 from ..._common._plain import to_plain
@@ -145,8 +145,7 @@ def _read_command_line(hostvars: Mapping[str, Any]) -> CommandLine:
     options = _ansible.get_command_line()
     given = options.get("extra_vars") or ()
     return CommandLine(
-        inventory=_inventory_sources.format_options(options.get("inventory") or ()),
+        commands=_command.read(),
         limit=str(options.get("subset") or ""),
         variable_names=_ansible.get_extra_variable_names(hostvars) if given else (),
-        variable_files=[text for text in given if text.startswith("@")],
     )

@@ -171,7 +171,7 @@ def _format_upgrade_command(topology: Topology, changes: Collection[PackageChang
     versions = topology["versions"]
     packages = sorted({change.package for change in changes})
     recorded = topology.get("recorded_versions", {}).get(KUBERNETES, versions[KUBERNETES])
-    words = ["quorate.kubernetes.upgrade"]
+    words: list[str] = []
     if request := _find_trial_request(topology, changes):
         words += ["-e", f"{_trial.VARIABLE}={request}"]
     # A new minor version begins on all masters, and brings its own defaults.
@@ -180,14 +180,12 @@ def _format_upgrade_command(topology: Topology, changes: Collection[PackageChang
             words += ["--limit", line.limit]
         words += ["-e", f"upgrade_only={','.join(packages)}"]
 
-    for file in line.variable_files:
-        words += ["-e", file]
     if "cluster_version" in line.variable_names:
         words += ["-e", f"cluster_version={versions[KUBERNETES]}"]
     if "cluster_versions" in line.variable_names:
         named = {package: versions[package] for package in topology["named_versions"] if package != KUBERNETES}
         words += ["-e", json.dumps({"cluster_versions": named})]
-    return f"ansible-playbook {line.inventory} {shlex.join(words)}"
+    return line.commands.format_playbook("upgrade", *map(shlex.quote, words))
 
 
 def _find_trial_request(topology: Topology, changes: Collection[PackageChange]) -> str:

@@ -11,11 +11,13 @@ from __future__ import annotations
 
 import dataclasses
 import re
+import shlex
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
 from ....module_utils._addons._model import KEPT_KINDS, AddonRecord
 from ....module_utils._kubernetes._manifests_plan import ObjectIdentity
 from ....module_utils._problem import show_name, to_one_line
+from ..._common import _command
 from ..._common._facts._cluster_topology import Network
 from ..._settings._addon_table import BUILT_IN, Addon
 from . import _rows
@@ -219,11 +221,12 @@ def is_blocking(removal: AddonRemoval) -> bool:
 def explain_withheld(withheld: Sequence[AddonRemoval]) -> str:
     """Tell the user which removals need a confirmation, and how to give it."""
     names = ",".join(sorted(show_name(removal.name) for removal in withheld))
+    command = _command.format_playbook("site", "-e", shlex.quote(f"addons_remove={names}"))
     return "\n".join(
         [
             "The cluster has add-ons, or parts of them, that this inventory lacks:",
             *(f"  {removal}" for removal in withheld),
-            "If this checkout is outdated, update it. "
-            f"To remove them, run site with -e addons_remove={names}; --check --diff previews that.",
+            "If this checkout is outdated, update it. To remove them, run this command. --check --diff previews it:",
+            f"  {command}",
         ]
     )

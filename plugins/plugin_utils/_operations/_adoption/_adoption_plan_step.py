@@ -23,6 +23,7 @@ from ..._common._facts import _cluster_topology, _observation, _observation_shap
 from ..._common._facts._cluster_topology import Topology
 from ..._observe._preflight import _checks
 from ..._observe._preflight._model import PreflightFacts
+from ..._settings import _repetition
 from ..._state._pki import _authority
 from ..._state._records import _memory
 from . import _adopted_observation, _kubeadm_files, _plan
@@ -72,8 +73,8 @@ def run(task: _base.Action, arguments: Arguments) -> dict[str, Any]:
         if goal == "finish" and arguments.confirmed != topology["name"] and not task.check_mode:
             raise _plan.AdoptionError(
                 "this step is not confirmed. "
-                "It deletes the CA keys on the masters, and rules out a rollback to kubeadm. "
-                f"To confirm, add -e adopt_confirmed={topology['name']}"
+                "It deletes the CA keys on the masters, and rules out a rollback to kubeadm.\n"
+                + _repetition.ask_to_confirm(f"adopt_confirmed={topology['name']}")
             )
     except _plan.AdoptionError as error:
         raise _base.Refused(f"Nothing was changed, because {error}") from error

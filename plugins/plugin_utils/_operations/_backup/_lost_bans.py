@@ -18,6 +18,7 @@ from pathlib import Path
 from ....module_utils import _protobuf
 from ....module_utils._host_observation import Observation
 from ....module_utils._problem import show_hosts
+from ..._common import _command
 from ..._settings._hosts import _expulsion
 from ..._state._etcd_data._recovery_plan import MemberData
 from ..._state._expulsion import _authorization
@@ -28,7 +29,7 @@ KEEP_OPTION = "-e restore_keep_kubeconfigs=true"
 
 _BINDINGS = ("/registry/rolebindings/", "/registry/clusterrolebindings/")
 _BINDING_PREFIX = "/quorate:"
-_USER = re.compile(r"[\w.@-]+", re.ASCII)
+_USER = re.compile(r"[\w.@+-]+", re.ASCII)
 """Whoever may create a binding chooses its name, which becomes part of a printed command."""
 
 
@@ -125,30 +126,37 @@ def describe_keeping(doubt: str, *, has_own_authorization: bool) -> list[str]:
 
 
 def list_commands(
-    users: Mapping[str, Sequence[str]], *, since: str, playbook: str, has_metrics: bool, unreached: Collection[str]
+    users: Mapping[str, Sequence[str]],
+    *,
+    since: str,
+    commands: _command.Commands,
+    has_metrics: bool,
+    unreached: Collection[str],
 ) -> list[str]:
     """Return the steps that replace the refused files.
 
     Args:
         users: the groups of each user who is known to have had a file.
         since: the time of the revocation.
-        playbook: the command that runs a playbook of the collection, up to its name.
+        commands: those for this cluster.
         has_metrics: whether Prometheus may have a certificate.
         unreached: the nodes that the run has not reached.
     """
     lines = [
         f"API servers refuse the kubeconfigs from before {since}. Write a new one for each person and pipeline that "
-        f"should still have access, with the pki_user_groups and pki_user_days that it had: {playbook}kubeconfig -e pki_user=NAME"
+        f"should still have access, with the pki_user_groups and pki_user_days that it had: {commands.format_playbook('kubeconfig', '-e pki_user=NAME')}"
     ]
     for name, groups in sorted(users.items()):
         options = ["-e", f"pki_user={name}"]
         if groups:
             options += ["-e", f"pki_user_groups={','.join(groups)}"]
-        lines.append(f"unless {name} was revoked: {playbook}kubeconfig {shlex.join(options)}")
+        lines.append(f"unless {name} was revoked: {commands.format_playbook('kubeconfig', shlex.join(options))}")
     if has_metrics:
-        lines.append(f"give Prometheus a new certificate: {playbook}monitoring")
+        lines.append(f"give Prometheus a new certificate: {commands.format_playbook('monitoring')}")
     if unreached:
-        lines.append(f"give {show_hosts(unreached)} new certificates, if they are still yours: {playbook}site")
+        lines.append(
+            f"give {show_hosts(unreached)} new certificates, if they are still yours: {commands.format_playbook('site')}"
+        )
     return lines
 
 

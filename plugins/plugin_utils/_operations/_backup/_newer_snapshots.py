@@ -13,7 +13,7 @@ import shlex
 from collections.abc import Iterable, Iterator, Sequence
 
 from ....module_utils import _timestamp
-from ..._common import _ansible, _inventory_sources
+from ..._common import _command
 from ..._common._run_files import _run_folder
 from ..._state._remote import _client, _snapshots, _uploads
 from . import _backups, _snapshot
@@ -52,7 +52,9 @@ def require_newest(backups: _backups.BackupLocations, *, playbook: str, options:
     newer = select_newer(backup, _list_others(backups))
     if newer:
         raise _snapshot.SnapshotError(
-            describe_choices(backup, newer, command=_format_command(playbook, options), now=now)
+            describe_choices(
+                backup, newer, command=_command.format_playbook(playbook, *map(shlex.quote, options)), now=now
+            )
         )
 
 
@@ -110,14 +112,3 @@ def _list_others(backups: _backups.BackupLocations) -> Iterator[Choice]:
     of_members = [Choice(name, f"The newest snapshot of the member {name.split('/')[1]}") for name in names]
     if of_members:
         yield max(of_members, key=lambda choice: choice.saved_at)
-
-
-def _format_command(playbook: str, options: Sequence[str]) -> str:
-    """Format a command with the inventory of this run. Of its extra variables, only the files are no secrets."""
-    line = _ansible.get_command_line()
-    words = [f"quorate.kubernetes.{playbook}"]
-    for text in line.get("extra_vars") or ():
-        if text.startswith("@"):
-            words += ["-e", text]
-    inventory = _inventory_sources.format_options(line.get("inventory") or ())
-    return f"ansible-playbook {inventory} {shlex.join([*words, *options])}"

@@ -25,6 +25,7 @@ from ....modules.restored_objects import ARGUMENT_SPEC
 from ..._action import _api
 from ..._common import _arguments
 from ..._common._run_files import _journal
+from ..._settings import _repetition
 from ..._state._pki import _authority
 from . import _batches, _directory, _plan, _steps
 
@@ -235,5 +236,5 @@ def _format_question(steps: Sequence[str], notes: Sequence[str], *, options: Map
     lines.append(f"{_describe_directory(options['directory'])} You may edit or delete some.")
     if options["confirmed"]:
         lines.append("You have confirmed another preview. A manifest, the snapshot or a volume has changed since.")
-    lines.append(f"To confirm, add -e restore_objects_confirmed={checksum}")
+    lines.append(_repetition.ask_to_confirm(f"restore_objects_confirmed={checksum}"))
     return "\n".join(lines)

@@ -30,6 +30,7 @@ from ..._common._facts import _cluster_topology
 from ..._common._formats import _unit_arguments, _x509
 from ..._common._run_files import _run_folder
 from ..._define import _artifact_settings, _binaries
+from ..._settings import _repetition
 from ..._settings._variables import _expressions, _value_checks
 from ..._state._remote import _client, _uploads
 from .._backup import _backups, _encryption, _newer_snapshots, _progress, _snapshot, _snapshot_files
@@ -131,7 +132,7 @@ def _export(
         if search.missing:
             lines += search.problems[:MAX_SHOWN]
             lines.append("Put a key archive (*.pki.vault) from that time or later beside the snapshot.")
-        lines.append("To restore the others, add -e restore_objects_skip_unreadable=true")
+        lines.append(_repetition.format_repetition("To restore the others", "restore_objects_skip_unreadable=true"))
         raise RestoreError("\n".join(lines))
     manifests, notes = selection.export(objects, catalog)
     return manifests, unreadable + notes

@@ -59,7 +59,7 @@ def _run_checks(task: _api.ApiAction) -> dict[str, _model.CheckOutcome]:
         if reason:
             outcomes[check] = _model.CheckOutcome(arguments["nodes"], reason, skipped=True)
             continue
-        task.display.display(f"Check {number} of {len(checks)}: {title}")
+        task.display.detail(f"Check {number} of {len(checks)}: {title}")
         result = task.run_module(
             "smoke_test",
             {**arguments, "check": check},

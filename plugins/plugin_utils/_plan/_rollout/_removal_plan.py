@@ -17,10 +17,11 @@ from ....module_utils._names import index_by_node_name, to_node_name
 from ....module_utils._pools._model import POOL
 from ....module_utils._problem import show_hosts, to_one_line
 from ....module_utils._witness._peers import MASTER_LABEL
+from ..._settings import _repetition
 from ..._state._expulsion import _expulsion_report
 from . import _volume_report
 
-ABANDON_HINT = "add -e remove_abandon_volumes=true"
+ABANDON = "remove_abandon_volumes=true"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -265,12 +266,10 @@ def _describe_volumes(request: RemovalRequest, state: ClusterState) -> tuple[lis
     """Return lines about the volumes on the hosts, and a sentence that says how to confirm their loss."""
     if state.volumes_problem and request.hosts:
         unknown = f"The hosts may have volumes, but the API did not list them: {to_one_line(state.volumes_problem)}"
-        return [unknown], f"Run again. To remove the hosts anyway, {ABANDON_HINT}"
+        return [unknown], _repetition.format_repetition("Run again. To remove the hosts anyway", ABANDON)
     lines = _volume_report.format_lines(state.volumes, request.hosts)
     if lines:
         loss = "The data of these volumes stays on the hosts, and no etcd snapshot has it. Their pods cannot move to another node:"
-        return [
-            loss,
-            *lines,
-        ], f"Move the volumes that you need: see docs/volumes.md#move-a-local-volume. To confirm, {ABANDON_HINT}"
+        advice = "Move the volumes that you need: see docs/volumes.md#move-a-local-volume."
+        return [loss, *lines], f"{advice}\n{_repetition.ask_to_confirm(ABANDON)}"
     return [], ""

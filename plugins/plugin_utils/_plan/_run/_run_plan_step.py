@@ -96,7 +96,7 @@ def run(task: _base.Action, arguments: Arguments) -> dict[str, Any]:
         _show_addresses(task, plan.survey.found_addresses)
     if part == "order":
         for line in (*_decide.format_order(plan.order.steps), *_decide.format_waves(plan.order)):
-            task.display.display(line)
+            task.display.detail(line)
     if part == "wave":
         for line in _next_wave.describe(plan.wave):
             task.display.display(line)

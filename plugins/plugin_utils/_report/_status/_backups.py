@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from ....module_utils._etcd._snapshot_plan import SNAPSHOT_UNIT, UPLOAD_UNIT
 from ....module_utils._problem import WARNING, Finding, show_hosts
 from ._model import ClusterFacts, find_newest_snapshot_time
-from ._terms import BACKUPS, DAY, format_days, format_playbook, format_ssh
+from ._terms import BACKUPS, DAY, format_days, format_on_host, format_playbook
 
 UPLOAD_SECONDS = 3600
 """How long a new snapshot may wait for its upload."""
@@ -33,8 +33,8 @@ def check_backups(facts: ClusterFacts) -> Iterator[Finding]:
             yield Finding(WARNING, what, command, category=BACKUPS)
             break
     if facts.backup and not facts.backup_has_keys:
-        what = "the last backup has no CAs and keys, so nobody could read its Secrets"
-        yield Finding(WARNING, what, f"With pki_archive_passphrase set: {command}", category=BACKUPS)
+        what = "the last backup has no CAs and keys, so nobody could read its Secrets. First set pki_archive_passphrase"
+        yield Finding(WARNING, what, command, category=BACKUPS)
 
 
 def _find_local_problem(facts: ClusterFacts) -> str:
@@ -113,7 +113,11 @@ def check_snapshot_timers(facts: ClusterFacts) -> Iterator[Finding]:
             "It saves no snapshot if the disk has too little room, or if the member is not healthy"
         )
         yield Finding(
-            WARNING, what, format_ssh(facts, failed, f"journalctl -u {SNAPSHOT_UNIT}"), failed, category=BACKUPS
+            WARNING,
+            what,
+            format_on_host(facts, failed, f"journalctl -u {SNAPSHOT_UNIT} -n 50"),
+            failed,
+            category=BACKUPS,
         )
 
 
@@ -124,13 +128,13 @@ def check_uploads(facts: ClusterFacts) -> Iterator[Finding]:
     if failed:
         what = f"the upload of snapshots has failed on {show_hosts(failed)}"
         yield Finding(
-            WARNING, what, format_ssh(facts, failed, f"journalctl -u {UPLOAD_UNIT}"), failed, category=BACKUPS
+            WARNING, what, format_on_host(facts, failed, f"journalctl -u {UPLOAD_UNIT} -n 50"), failed, category=BACKUPS
         )
 
     late = tuple(name for name in _list_late_members(facts) if name not in failed)
     if late:
         what = f"the newest snapshot of {show_hosts(late)} is not in {storage['path']}"
-        command = format_ssh(facts, late, f"systemctl status {UPLOAD_UNIT}.timer {UPLOAD_UNIT}")
+        command = format_on_host(facts, late, f"systemctl status {UPLOAD_UNIT}.timer {UPLOAD_UNIT}")
         yield Finding(WARNING, what, command, late, category=BACKUPS)
 
     upload_times = _find_upload_times(facts)
@@ -139,7 +143,7 @@ def check_uploads(facts: ClusterFacts) -> Iterator[Finding]:
     if old:
         age = facts.now - max(upload_times[name] for name in old)
         what = f"the last upload of {show_hosts(old)} is {format_days(age)} old"
-        command = format_ssh(facts, old, "systemctl status etcd-snapshot.timer etcd-snapshot")
+        command = format_on_host(facts, old, "systemctl status etcd-snapshot.timer etcd-snapshot")
         yield Finding(WARNING, what, command, old, category=BACKUPS)
 
     if storage.get("misdated_uploads"):

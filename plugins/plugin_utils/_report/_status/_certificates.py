@@ -13,7 +13,7 @@ from ....module_utils._problem import ERROR, WARNING, Finding, Severity, format_
 from ..._state._pki import _authority_apply, _rotation
 from ..._state._witness._validation import KEY_CATEGORIES
 from ._model import ClusterFacts
-from ._terms import CERTIFICATES, DAY, KEYS, format_days, format_playbook, format_ssh, group_hosts
+from ._terms import CERTIFICATES, DAY, KEYS, format_days, format_on_host, format_playbook, group_hosts
 
 
 class InstalledCertificate(NamedTuple):
@@ -74,7 +74,9 @@ def check_kubeadm_files(facts: ClusterFacts) -> Iterator[Finding]:
         warnings += [(text, name) for text in texts]
     for text, hosts in group_hosts(warnings).items():
         what = f"{show_hosts(hosts)}: {text}. See docs/adopt.md#replace-the-credentials-of-kubeadm"
-        yield Finding(WARNING, what, format_ssh(facts, hosts, "ls -lR /etc/kubernetes"), hosts, category=CERTIFICATES)
+        yield Finding(
+            WARNING, what, format_on_host(facts, hosts, "ls -lR /etc/kubernetes"), hosts, category=CERTIFICATES
+        )
 
 
 def check_cas(facts: ClusterFacts) -> Iterator[Finding]:

@@ -89,7 +89,7 @@ CHECKS = (
         "components",
         "Does each component run?",
         _hosts.check_components,
-        "Read the state of its unit. `site` starts it.",
+        "Run `site`, which starts it, or shows why it does not start.",
     ),
     Check("trust", "Do all processes trust the current CAs?", _hosts.check_trust, "Run `rotate_ca`."),
     Check("drift", "Do the hosts still have what `site` has set up?", _hosts.check_drift, "Run `site`."),
@@ -109,7 +109,7 @@ CHECKS = (
         "api_servers",
         "Can the API be queried, and is each API server ready?",
         _control_plane.check_api_servers,
-        "Read the state of its unit, or give the run the right `pki` and its passphrase.",
+        "Read its journal, or give the run the right `pki` and its passphrase.",
     ),
     Check(
         "virtual_address",
@@ -145,7 +145,7 @@ CHECKS = (
         "nodes_ready",
         "Is each node registered and Ready?",
         _nodes.check_ready,
-        "Describe the node, or read the state of kubelet.",
+        "Describe the node. Run `site` if it is not registered.",
     ),
     Check(
         "pools",

@@ -14,7 +14,9 @@ from ....module_utils._status import _model as _probes
 from ..._state._etcd_data import _recovery_plan
 from . import _symptoms
 from ._model import ClusterFacts
-from ._terms import API, ETCD, KEYS, format_playbook, format_ssh, group_hosts
+from ._terms import API, ETCD, KEYS, format_on_host, format_playbook, group_hosts
+
+JOURNAL = "journalctl --unit={} --lines=50"
 
 
 def describe_fault_tolerance(facts: ClusterFacts) -> str:
@@ -28,7 +30,7 @@ def describe_fault_tolerance(facts: ClusterFacts) -> str:
 
 def check_etcd(facts: ClusterFacts) -> Iterator[Finding]:
     """Check the quorum, members, alarms, leader and database size of etcd."""
-    journal_command = format_ssh(facts, facts.topology["etcd"], "journalctl --unit=etcd --lines=50")
+    journal_command = format_on_host(facts, facts.topology["etcd"], JOURNAL.format("etcd"))
     if facts.etcd.problem:
         yield from _report_unreachable_etcd(facts, journal_command)
         return
@@ -52,7 +54,7 @@ def _check_members(facts: ClusterFacts, journal_command: str) -> Iterator[Findin
             command = journal_command
             # The name comes from etcd. A compromised host could lead the operator to a server of its own.
             if member.name in facts.topology["etcd"]:
-                command = format_ssh(facts, [member.name], "systemctl status etcd")
+                command = format_on_host(facts, [member.name], JOURNAL.format("etcd"))
             yield Finding(ERROR, what, command, (member.name,), category=ETCD)
         elif member.learner:
             what = f"{member.name} is still a learner and has no vote"
@@ -122,7 +124,7 @@ def check_events_etcd(facts: ClusterFacts) -> Iterator[Finding]:
     for (trouble, has_quorum), names in group_hosts(states).items():
         what = f"etcd-events is not healthy on {show_hosts(names)}: {trouble or 'it does not answer'}"
         if not has_quorum:
-            yield Finding(ERROR, what, format_ssh(facts, names, "systemctl status etcd-events"), names, category=ETCD)
+            yield Finding(ERROR, what, format_playbook(facts, "site"), names, category=ETCD)
         elif trouble:
             # A member with a quorum reports only alarms.
             yield Finding(ERROR, what, format_playbook(facts, "maintain_etcd"), names, category=ETCD)
@@ -145,17 +147,17 @@ def check_api_servers(facts: ClusterFacts) -> Iterator[Finding]:
         return  # The check of the checkout has the error and its remedy.
     if facts.api.lacks_certificate:
         what = f"no API server could be queried, because pki issues no client certificate: {facts.api.problem}"
-        remedy = f"When pki can sign, such as with the right pki_passphrase: {format_playbook(facts, 'status')}"
-        yield Finding(ERROR, what, remedy, category=KEYS)
+        what = f"{what.rstrip('.')}. First let pki sign, such as with the right pki_passphrase"
+        yield Finding(ERROR, what, format_playbook(facts, "status"), category=KEYS)
         return
 
     masters = facts.topology["masters"]
-    unit_status = "systemctl status kube-apiserver"
+    journal = JOURNAL.format("kube-apiserver")
     unreported = set(masters) - facts.get_broken_hosts(API)
     not_ready = {name: server for name, server in facts.api.servers.items() if server.cause and name in unreported}
     for name, server in not_ready.items():
         what = f"the API server of {name} is not ready: {server.cause}"
-        yield Finding(ERROR, what, format_ssh(facts, [name], unit_status), (name,), category=API)
+        yield Finding(ERROR, what, format_on_host(facts, [name], journal), (name,), category=API)
 
     is_explained = bool(not_ready) or (API in facts.broken and not unreported)
     if facts.api.is_ready:
@@ -163,7 +165,7 @@ def check_api_servers(facts: ClusterFacts) -> Iterator[Finding]:
             yield Finding(ERROR, f"not readable: {line}", _symptoms.READINESS_COMMAND, category=API)
     elif not is_explained:
         what = f"no API server could be queried: {facts.api.problem or 'none is ready'}"
-        yield Finding(ERROR, what, format_ssh(facts, masters, unit_status), category=API)
+        yield Finding(ERROR, what, format_on_host(facts, masters, journal), category=API)
 
 
 def check_virtual_address(facts: ClusterFacts) -> Iterator[Finding]:
@@ -175,13 +177,13 @@ def check_virtual_address(facts: ClusterFacts) -> Iterator[Finding]:
     candidates = [name for name in masters if name in facts.hosts and "api-virtual-address" in facts.hosts[name].units]
     holders = tuple(name for name in candidates if address in facts.hosts[name].addresses)
     has_moved = any(facts.hosts[name].lost_address for name in candidates)
-    journal = "journalctl --unit=api-virtual-address --lines=50"
+    journal = JOURNAL.format("api-virtual-address")
     if len(holders) > 1:
         what = f"the virtual address {address} is on {show_hosts(holders)}"
-        yield Finding(ERROR, what, format_ssh(facts, holders, journal), holders, category=API)
+        yield Finding(ERROR, what, format_on_host(facts, holders, journal), holders, category=API)
     elif not holders and len(candidates) == len(masters) and not has_moved:
         what = f"the virtual address {address} is on no master"
-        yield Finding(ERROR, what, format_ssh(facts, candidates, journal), category=API)
+        yield Finding(ERROR, what, format_on_host(facts, candidates, journal), category=API)
 
 
 def check_leaders(facts: ClusterFacts) -> Iterator[Finding]:
@@ -195,7 +197,7 @@ def check_leaders(facts: ClusterFacts) -> Iterator[Finding]:
         elif component in _cluster_state.CONTROLLERS and component not in facts.settings.without_election:
             master = _choose_master_to_inspect(facts, component, last_leader=symptom.node)
             if master is not None:
-                command = format_ssh(facts, [master], f"journalctl --unit={component} --lines=50")
+                command = format_on_host(facts, [master], JOURNAL.format(component))
                 yield Finding(ERROR, what, command, category=API, since=symptom.since)
 
 

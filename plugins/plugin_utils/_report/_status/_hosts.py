@@ -29,8 +29,8 @@ from ._terms import (
     NETWORK,
     NODES,
     conjugate_be,
+    format_on_host,
     format_playbook,
-    format_ssh,
     group_hosts,
     group_hosts_by,
 )
@@ -90,7 +90,7 @@ def _get_cause(host: HostState) -> str:
 
 def _suggest_command(facts: ClusterFacts, names: Sequence[str], contact: ContactFailure | None) -> str:
     if not contact:
-        return format_ssh(facts, names, "systemctl --failed")
+        return format_on_host(facts, names, "systemctl --failed")
     return contact.command or format_playbook(facts, "status", *contact.option.split())
 
 
@@ -151,8 +151,8 @@ def check_components(facts: ClusterFacts) -> Iterator[Finding]:
             what += describe_fault_tolerance(facts)
         # A node does not stay ready without its network or its load balancer.
         also = (NODES,) if category in (NETWORK, LOAD_BALANCERS) and not_ready.intersection(names) else ()
-        command = format_ssh(facts, names, f"systemctl status {component}")
-        yield Finding(ERROR, what, command, names, category=category, also=also)
+        # It starts the unit, and prints its journal if that fails.
+        yield Finding(ERROR, what, format_playbook(facts, "site"), names, category=category, also=also)
 
 
 def _list_stopped_units(host: HostState) -> Iterator[tuple[str, str]]:
@@ -225,13 +225,13 @@ def check_fitness(facts: ClusterFacts) -> Iterator[Finding]:
     nearly_full = tuple(name for name, host in observed.items() if host.free < _fitness.LOW_DISK_BYTES)
     if nearly_full:
         what = f"less than 1 GiB is free on a disk of {show_hosts(nearly_full)}"
-        yield Finding(WARNING, what, format_ssh(facts, nearly_full, "df -h"), nearly_full, category=HOSTS)
+        yield Finding(WARNING, what, format_on_host(facts, nearly_full, "df -h"), nearly_full, category=HOSTS)
 
     max_skew = {name: facts.topology["hosts"][name]["requirements"]["clock_skew"] for name in observed}
     skewed = tuple(name for name, host in observed.items() if abs(host.clock_skew) > max_skew[name])
     if skewed:
         what = f"the clock is wrong on {show_hosts(skewed)}"
-        yield Finding(WARNING, what, format_ssh(facts, skewed, "timedatectl"), skewed, category=HOSTS)
+        yield Finding(WARNING, what, format_on_host(facts, skewed, "timedatectl"), skewed, category=HOSTS)
 
     pending_reboots = group_hosts((host.reboot, name) for name, host in observed.items() if host.reboot)
     for reasons, names in pending_reboots.items():

@@ -12,7 +12,7 @@ from ....module_utils._status import _model as _probes
 from ....module_utils._status._model import Symptom
 from . import _symptoms
 from ._model import ClusterFacts
-from ._terms import ADMISSION, API, ETCD, format_ssh
+from ._terms import ADMISSION, API, ETCD, format_on_host
 
 SLOW_SYNC_SECONDS = 0.1
 """Ten times what etcd recommends as a limit."""
@@ -54,7 +54,7 @@ def _report_etcd(facts: ClusterFacts, symptom: Symptom) -> Finding:
         what += f", because its disk on {show_hosts(syncs)} needs up to {max(syncs.values()):.1f} s for a sync"
     else:
         what += ". No slow disk was measured, so its hosts may lack CPU, or their network may be slow"
-    command = format_ssh(facts, syncs or facts.topology["etcd"], SHOW_LOAD)
+    command = format_on_host(facts, syncs or facts.topology["etcd"], SHOW_LOAD)
     return Finding(WARNING, what, command, tuple(syncs), category=ETCD, also=(API,))
 
 
@@ -63,4 +63,4 @@ def _report_servers(facts: ClusterFacts, group: Sequence[Symptom]) -> Iterator[F
     masters = tuple(symptom.subject for symptom in group if symptom.subject in facts.topology["masters"])
     if masters:
         what = f"the API is slow: the API server of {show_hosts(masters)} {group[0].cause}. It may lack CPU or memory"
-        yield Finding(WARNING, what, format_ssh(facts, masters, SHOW_LOAD), masters, category=API)
+        yield Finding(WARNING, what, format_on_host(facts, masters, SHOW_LOAD), masters, category=API)

@@ -18,6 +18,7 @@ from ....module_utils._effects import Difference
 from ....module_utils._problem import Finding
 from ....module_utils._status import _model as _probes
 from ..._action._contact_causes import ContactFailure
+from ..._common import _command
 from ..._common._facts._cluster_topology import Topology, get_maintenance
 from ..._state._pki import _rotation_repair
 from ..._state._witness import _categories
@@ -60,7 +61,6 @@ class HostState:
     """What was observed on a host.
 
     Attributes:
-        login: destination for ssh.
         problem: why the host was not observed; empty if it was. All attributes after this one are empty then.
         unreachable: whether there was no connection.
         contact: the cause and the remedy, if the problem is a known one of SSH, sudo or Python.
@@ -103,7 +103,6 @@ class HostState:
         dns: how its pods resolve names; None if that was not tried.
     """
 
-    login: str
     problem: str = ""
     unreachable: bool = False
     contact: ContactFailure | None = None
@@ -278,7 +277,8 @@ class StatusSettings:
     """The settings of the inventory that the checks depend on.
 
     Attributes:
-        inventory: arguments of ansible-playbook that name the inventory, quoted for a shell.
+        commands: how findings name playbooks and hosts.
+        kubeconfig: the path that a command needs to reach this cluster. Empty if the shell of the run has it already.
         coredns: whether the collection installs CoreDNS.
         backup_days: days after which the last snapshot is too old.
         drill_days: days after which the last passed drill is too old; 0 for never.
@@ -286,7 +286,8 @@ class StatusSettings:
         without_election: the components whose leader election is turned off.
     """
 
-    inventory: str = "-i inventory"
+    commands: _command.Commands = dataclasses.field(default_factory=_command.Commands)
+    kubeconfig: str = ""
     coredns: bool = True
     backup_days: int = 7
     drill_days: int = 30

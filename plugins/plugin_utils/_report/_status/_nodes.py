@@ -16,7 +16,7 @@ from ....module_utils._status import _model as _probes
 from ..._common._facts._cluster_topology import get_maintenance
 from . import _symptoms, _unfinished_runs
 from ._model import ClusterFacts
-from ._terms import API, NETWORK, NODES, conjugate_be, format_ssh, group_hosts
+from ._terms import API, NETWORK, NODES, conjugate_be, format_on_host, format_playbook, group_hosts
 
 CONTROL_PLANE_TAINT = "node-role.kubernetes.io/control-plane"
 EFFECTS = {
@@ -42,7 +42,7 @@ def check_ready(facts: ClusterFacts) -> Iterator[Finding]:
     missing = tuple(name for name in installed if name not in nodes and name not in reported)
     if missing:
         what = f"{show_hosts(missing)} {conjugate_be(missing)} not registered as a node"
-        yield Finding(ERROR, what, format_ssh(facts, missing, "systemctl status kubelet"), missing, category=NODES)
+        yield Finding(ERROR, what, format_playbook(facts, "site"), missing, category=NODES)
 
 
 def check_conditions(facts: ClusterFacts) -> Iterator[Finding]:
@@ -66,7 +66,7 @@ def check_shortages(facts: ClusterFacts) -> Iterator[Finding]:
         unwritable += [(problem, name) for problem in directories_by_error.items()]
     for (error, directories), names in group_hosts(unwritable).items():
         what = f"no pod can start on {show_hosts(names)}, because nothing can be written to {', '.join(directories)}: {error}"
-        command = format_ssh(facts, names, "df -h --output=target,avail,iavail")
+        command = format_on_host(facts, names, "df -h --output=target,avail,iavail")
         yield Finding(ERROR, what, command, names, category=NODES)
 
     full = tuple(name for name, host in facts.hosts.items() if host.has_full_conntrack_table)
@@ -75,7 +75,7 @@ def check_shortages(facts: ClusterFacts) -> Iterator[Finding]:
             f"the conntrack table of {show_hosts(full)} is full, so the kernel drops new connections. "
             "Find the client that opens so many, or raise conntrack.min in workers_kube_proxy_config"
         )
-        yield Finding(ERROR, what, format_ssh(facts, full, "sudo conntrack --stats"), full, category=NETWORK)
+        yield Finding(ERROR, what, format_on_host(facts, full, "conntrack --stats"), full, category=NETWORK)
 
 
 def check_kubelets(facts: ClusterFacts) -> Iterator[Finding]:

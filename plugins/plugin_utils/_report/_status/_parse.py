@@ -100,13 +100,12 @@ def get_observation(result: Any) -> Observation:
 
 
 def parse_host(
-    result: Any, *, login: str, wanted: _cluster_topology.Host, plugin: str, binary_directories: Collection[str] = ()
+    result: Any, *, wanted: _cluster_topology.Host, plugin: str, binary_directories: Collection[str] = ()
 ) -> HostState:
     """Convert the registered result of host_facts, whose observation HostAction has validated.
 
     Args:
         result: the registered result.
-        login: the destination for ssh.
         wanted: the host in the topology.
         plugin: the name of its pod network.
         binary_directories: those of the wanted versions. Users may delete those of former versions.
@@ -115,7 +114,7 @@ def parse_host(
     observation = get_observation(result)
     if not observation:
         problem = sanitize_text(result.get("msg")) or "it returned nothing"
-        return HostState(login, problem=problem, unreachable=bool(result.get("unreachable")))
+        return HostState(problem=problem, unreachable=bool(result.get("unreachable")))
     versions = _upgrade.read_running_versions(observation)
     certificates = sorted(observation["certificates"].items())
     reboot = observation["reboot"]
@@ -123,7 +122,6 @@ def parse_host(
     runtime_damage = observation.get("runtime_damage", {})
     unwritable = observation.get("unwritable_directories", {})
     host = HostState(
-        login,
         versions={name: version for name, version in versions.items() if name in _upgrade.PACKAGES},
         certificates=tuple(_parse_certificate(path, entry["pem"]) for path, entry in certificates),
         keys=_get_key_digests(observation),

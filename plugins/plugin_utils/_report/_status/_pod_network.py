@@ -18,7 +18,7 @@ from ..._common._facts import _cluster_topology
 from ..._observe._preflight import _network_policies
 from ..._settings._network import _ports
 from ._model import ClusterFacts, VxlanTunnel
-from ._terms import NETWORK, NODES, format_playbook, format_ssh, group_hosts, group_hosts_by
+from ._terms import NETWORK, NODES, format_on_host, format_playbook, group_hosts, group_hosts_by
 
 MAX_PARTITIONS = 10
 NEARLY_FULL_SHARE = 0.8
@@ -86,7 +86,6 @@ def _format_new_subnet_command(facts: ClusterFacts, name: str) -> str:
     except ValueError:
         return site
     etcdctl = [
-        "sudo",
         "etcdctl",
         f"--cacert={ETCD_ARGUMENTS['ca']['default']}",
         f"--cert={ETCD_ARGUMENTS['certificate']['default']}",
@@ -95,8 +94,8 @@ def _format_new_subnet_command(facts: ClusterFacts, name: str) -> str:
         build_lease_key(str(prefix), subnets),
     ]
     # Without its lease flanneld starts again, and without its file it chooses other subnets. site replaces the pods.
-    delete_file = format_ssh(facts, [name], f"sudo rm {SUBNET_FILE}")
-    delete_lease = format_ssh(facts, facts.topology["etcd"], shlex.quote(shlex.join(etcdctl)))
+    delete_file = format_on_host(facts, [name], f"rm {SUBNET_FILE}")
+    delete_lease = format_on_host(facts, facts.topology["etcd"], shlex.join(etcdctl))
     return f"{delete_file} && {delete_lease} && {site}"
 
 
@@ -106,8 +105,8 @@ def _format_new_mac_command(facts: ClusterFacts, name: str) -> str:
     address = ipaddress.IPv4Address(facts.topology["hosts"][name]["address"])
     unique_mac = f"02:00:{address.packed.hex(':')}"
     # flanneld announces the MAC address that its tunnel has at its start.
-    script = f"sudo ip link set flannel.{vni} address {unique_mac} && sudo systemctl restart flanneld"
-    set_mac = format_ssh(facts, [name], shlex.quote(script))
+    script = f"ip link set flannel.{vni} address {unique_mac} && systemctl restart flanneld"
+    set_mac = format_on_host(facts, [name], script)
     return f"{set_mac} && {format_playbook(facts, 'site')}"
 
 
@@ -123,7 +122,7 @@ def check_connectivity(facts: ClusterFacts) -> Iterator[Finding]:
         what = f"pods on {show_hosts(names)} do not reach other nodes"
         if program:
             cause = f"the chain FORWARD of {program} has the policy DROP, which the command iptables does not show"
-            command = format_ssh(facts, names, f"sudo {program} --policy FORWARD ACCEPT")
+            command = format_on_host(facts, names, f"{program} --policy FORWARD ACCEPT")
             yield Finding(ERROR, f"{what}: {cause}", command, names, category=NETWORK)
         else:
             cause = "a firewall may drop forwarded packets, or a network policy forbids it"
@@ -171,7 +170,7 @@ def _explain_partition(facts: ClusterFacts, name: str, peer: str, nodes: Collect
         for sender, receiver in ((name, peer), (peer, name)):
             cause = _find_stale_entry(facts, tunnels, sender=sender, receiver=receiver, nodes=nodes)
             if cause:
-                return cause, format_ssh(facts, [sender], "sudo systemctl restart flanneld")
+                return cause, format_on_host(facts, [sender], "systemctl restart flanneld")
     port = ours.port if ours else _ports.VXLAN
     return f"a firewall may block UDP port {port} between them", format_playbook(facts, "smoke_test")
 

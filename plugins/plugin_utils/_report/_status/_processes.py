@@ -11,13 +11,13 @@ from collections.abc import Iterator
 from ....module_utils._problem import WARNING, Finding, show_hosts
 from ..._observe import _outdated_pods
 from ._model import ClusterFacts
-from ._terms import HOSTS, NODES, format_playbook, format_ssh, group_hosts_by
+from ._terms import HOSTS, NODES, format_on_host, format_playbook, group_hosts_by
 
 
 def check_overrides(facts: ClusterFacts) -> Iterator[Finding]:
     """Report drop-ins, files and processes that override the definition of a component."""
     for (component, override), names in group_hosts_by(facts, lambda host: host.overrides).items():
-        command = format_ssh(facts, names, f"systemctl status {component}")
+        command = format_on_host(facts, names, f"systemctl cat {component}")
         yield Finding(WARNING, f"{show_hosts(names)}: {override}", command, names, category=HOSTS)
 
 

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import datetime
+import shlex
 from collections.abc import Iterable
 
 from ....module_utils._etcd._snapshot_plan import UPLOAD_UNIT
@@ -45,7 +46,7 @@ def build_report(facts: ClusterFacts) -> StatusReport:
         "state": _findings.compute_cluster_state(findings),
         "versions": sorted({server.version for server in facts.api.servers.values() if server.version}),
         "categories": _findings.compute_category_states(facts, findings),
-        "findings": [_build_finding_entry(finding) for finding in findings],
+        "findings": [_build_finding_entry(facts, finding) for finding in findings],
         "unchecked": [{"category": category, "what": what} for category, what in _unchecked.list_unchecked(facts)],
         "notes": _build_notes(facts),
         "hosts": _build_host_entries(facts, findings),
@@ -95,7 +96,7 @@ def _format_timestamp(seconds: float) -> str | None:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
-def _build_finding_entry(finding: Finding) -> FindingEntry:
+def _build_finding_entry(facts: ClusterFacts, finding: Finding) -> FindingEntry:
     return {
         "check": finding.name,
         "state": get_state(finding),
@@ -104,8 +105,15 @@ def _build_finding_entry(finding: Finding) -> FindingEntry:
         "what": finding.what,
         "hosts": list(finding.hosts),
         "since": _format_timestamp(finding.since),
-        "command": finding.remedy,
+        "command": _add_kubeconfig(finding.remedy, facts.settings.kubeconfig),
     }
+
+
+def _add_kubeconfig(command: str, path: str) -> str:
+    program, _space, arguments = command.partition(" ")
+    if path and program in ("kubectl", "velero"):
+        return f"{program} --kubeconfig={shlex.quote(path)} {arguments}"
+    return command
 
 
 def _build_host_entries(facts: ClusterFacts, findings: Iterable[Finding]) -> list[HostEntry]:

@@ -21,7 +21,7 @@ from ....module_utils._names import index_by_node_name
 from ....module_utils._pki import _model as _pki_model
 from ....module_utils._status._model import get_field
 from ..._action import _base, _contact
-from ..._common import _ansible, _git, _inventory_sources, _local
+from ..._common import _ansible, _command, _git, _inventory_sources, _local
 from ..._common._arguments import LocalPath
 from ..._common._facts import _cluster_topology
 from ..._common._facts._cluster_topology import Topology
@@ -50,7 +50,6 @@ MIN_PAUSE_SECONDS = 5.0
 MAX_ATTEMPTS = 20
 """How often one run observes the cluster. Each attempt is included by the previous one, which slows Ansible down."""
 
-LOGIN_VARIABLES = ("ansible_host", "ansible_port", "ansible_user")
 
 NOTED_VARIABLES = sorted({*_hardening.VARIABLES, *_reservation_notes.VARIABLES})
 """The variables that the notes of the report depend on."""
@@ -68,6 +67,7 @@ class Arguments:
             it.
         drill_days: days after which the last successful test restore, by the playbook C(drill), is too old. C(0) means
             never.
+        kubeconfig: that of the administrator, for the commands in findings.
         renew_before_days: days before its expiry when a certificate is renewed. If half of this time is over, the
             report has a warning.
         wait: seconds to wait until nothing is broken. The step pauses for a part of this time, and returns
@@ -83,6 +83,7 @@ class Arguments:
     coredns: bool = True
     directory: LocalPath | None = None
     drill_days: int = 30
+    kubeconfig: LocalPath | None = None
     renew_before_days: int = _pki_model.RENEW_BEFORE_DAYS
     wait: float = 0
 
@@ -100,7 +101,7 @@ def run(task: _base.Action, arguments: Arguments) -> dict[str, Any]:
         _pause(task, report, min(seconds_left, interval), waited=now - begun)
         return result
 
-    for state, line in _text.format_lines(report):
+    for state, line in _text.format_lines(report, commands=facts.settings.commands):
         task.display.display(line, color=COLOURS.get(state))
     sources = task.variables.get("ansible_inventory_sources") or []
     problem = _write_files(report, arguments.directory or "", sources=sources)
@@ -174,7 +175,6 @@ def _judge_kubeadm_files(
 def _parse_host(topology: Topology, name: str, variables: Mapping[str, Any]) -> _status_model.HostState:
     host = _parse.parse_host(
         variables.get("status_host"),
-        login=build_ssh_destination(name, variables),
         wanted=topology["hosts"][name],
         plugin=topology["network"]["plugin"],
         binary_directories=[*topology["binaries"].values(), topology["control_plane"]["directory"]],
@@ -200,7 +200,8 @@ def _build_settings(
     renewal_seconds = _pki_plan.compute_renewal_window(certificate_days, arguments.renew_before_days)
     master_variables = _ansible.get_raw_variables(task_vars["hostvars"], topology["masters"][0])
     return _status_model.StatusSettings(
-        inventory=_inventory_sources.format_options(task_vars.get("ansible_inventory_sources") or []),
+        commands=_command.read(),
+        kubeconfig=_find_missing_kubeconfig(arguments.kubeconfig),
         coredns=arguments.coredns,
         backup_days=arguments.backup_days,
         drill_days=arguments.drill_days,
@@ -208,6 +209,13 @@ def _build_settings(
         certificate_seconds=renewal_seconds / 2,
         without_election=find_disabled_elections(master_variables),
     )
+
+
+def _find_missing_kubeconfig(path: str | None) -> str:
+    """Return the path, unless the shell exports it. Without it, a pasted command might change another cluster."""
+    if not path or os.path.realpath(os.environ.get("KUBECONFIG", "")) == os.path.realpath(path):
+        return ""
+    return _command.shorten_path(path)
 
 
 class _MachineSettingsReader:
@@ -291,7 +299,7 @@ def find_disabled_elections(variables: Mapping[str, Any]) -> tuple[str, ...]:
 def _read_variables(hostvars: Mapping[str, Any], name: str) -> dict[str, Any]:
     """Return only the variables that the report needs, because the whole set has a copy of the host's facts."""
     variables = _ansible.get_raw_variables(hostvars, name)
-    keys = ("status_host", "status_cluster", "status_etcd", *LOGIN_VARIABLES, *NOTED_VARIABLES)
+    keys = ("status_host", "status_cluster", "status_etcd", *NOTED_VARIABLES)
     return {key: variables.get(key) for key in keys}
 
 
@@ -301,23 +309,6 @@ def _find_registered(variables: Mapping[str, Mapping[str, Any]], name: str) -> M
         if host_variables.get(name):
             return host_variables[name]
     return {}
-
-
-def build_ssh_destination(name: str, variables: Mapping[str, Any]) -> str:
-    """Return C(USER@ADDRESS) from the inventory, or a URL if it has a port. Values with an expression are ignored."""
-
-    def read(variable: str) -> str:
-        value = str(variables.get(variable) or "")
-        return "" if "{{" in value else value
-
-    address, port, user = map(read, LOGIN_VARIABLES)
-    address = address or name
-    prefix = f"{user}@" if user else ""
-    if not port:
-        return f"{prefix}{address}"
-    if ":" in address:
-        address = f"[{address}]"
-    return f"ssh://{prefix}{address}:{port}"
 
 
 def _write_files(report: StatusReport, directory: str, *, sources: Sequence[str]) -> str:

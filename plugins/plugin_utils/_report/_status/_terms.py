@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Callable, Collection, Iterable
 from typing import TypeVar
 
@@ -89,11 +88,9 @@ def group_hosts_by(
 
 def format_playbook(facts: ClusterFacts, name: str, *options: str) -> str:
     """Return the command line that runs a playbook of the collection with the inventory of this run."""
-    return " ".join(["ansible-playbook", facts.settings.inventory, f"quorate.kubernetes.{name}", *options])
+    return facts.settings.commands.format_playbook(name, *options)
 
 
-def format_ssh(facts: ClusterFacts, hosts: Iterable[str], command: str) -> str:
-    """Return the command line that runs a command on the first of the hosts, in alphabetical order."""
-    name = min(hosts)
-    destination = facts.hosts[name].login if name in facts.hosts else name
-    return f"ssh {shlex.quote(destination)} {command}"
+def format_on_host(facts: ClusterFacts, hosts: Iterable[str], script: str) -> str:
+    """Return the command line that runs a script as root on the first of the hosts, in alphabetical order."""
+    return facts.settings.commands.format_on_host(min(hosts), script)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from ....module_utils._problem import format_count
 from ....module_utils._timestamp import parse_api_time
+from ..._common import _command
 from .. import _timers
 from . import _terms
 from ._report_types import FindingEntry, StatusReport
@@ -68,18 +69,21 @@ def format_last_drill(report: StatusReport) -> str:
     return f"{format_time(drill['time'])}, with {drill['snapshot']}"
 
 
-def _format_schedules(report: StatusReport) -> list[str]:
+def _format_schedules(report: StatusReport, commands: _command.Commands) -> list[str]:
     """Say when the first certificate expires, and what is scheduled. Nothing if no host has a certificate."""
     certificate = report["next_certificate"]
     if not certificate:
         return []
-    renewal = _timers.describe_renewal(report["timers"]["renewal"], remedy="run the playbook schedule_renewal")
-    if certificate["expires"] in report["authorities"].values():
-        renewal = _timers.NO_RENEWAL_NEEDED
+    renewal = _timers.describe_renewal(
+        report["timers"]["renewal"],
+        remedy=commands.format_playbook("schedule_renewal", "--become"),
+        seconds_left=parse_api_time(certificate["expires"]) - parse_api_time(report["time"]),
+        ends_with_ca=certificate["expires"] in report["authorities"].values(),
+    )
     backup = _timers.describe_backup(
         report["timers"]["backup"],
         members_upload=bool(report["timers"]["upload"]),
-        remedy="run the playbook schedule_backup",
+        remedy=commands.format_playbook("schedule_backup", "--become"),
     )
     expiry = f"valid until {format_time(certificate['expires'])}" if certificate["expires"] else "one cannot be read"
     return [f"Certificates: {expiry}; {renewal}", f"Backups: {backup}"]
@@ -105,7 +109,7 @@ def format_problem(report: StatusReport, finding: FindingEntry) -> str:
     return f"{finding['what']} ({duration})" if duration else finding["what"]
 
 
-def format_lines(report: StatusReport) -> list[tuple[str, str]]:
+def format_lines(report: StatusReport, *, commands: _command.Commands) -> list[tuple[str, str]]:
     """Return the lines for a terminal, each after the state that decides its colour."""
     versions = ", ".join(report["versions"]) or "-"
     title = "  ".join([report["state"].upper(), report["cluster"], versions, format_size(report)])
@@ -117,7 +121,7 @@ def format_lines(report: StatusReport) -> list[tuple[str, str]]:
     unchecked = format_unchecked(report)
     if unchecked:
         lines.append((UNKNOWN, f"{SYMBOLS[UNKNOWN]} {unchecked}"))
-    lines.extend(("", f"  {line}") for line in _format_schedules(report))
+    lines.extend(("", f"  {line}") for line in _format_schedules(report, commands))
     lines.append(("", f"  Last passed drill: {format_last_drill(report)}"))
     lines.extend(("", f"  Note: {note['what']}.") for note in report["notes"])
     return lines
@@ -133,9 +137,14 @@ def _format_findings(report: StatusReport) -> list[tuple[str, str]]:
         state = finding["state"]
         label = get_label(finding["category"]).ljust(width)
         lines.append((state, f"{SYMBOLS[state]} {label}{format_problem(report, finding)}"))
-        lines.append(("", f"  {indent}try: {finding['command']}"))
+        lines.append(("", f"  {indent}{_introduce(finding['command'])}"))
     hidden = findings[MAX_SHOWN_FINDINGS:]
     if hidden:
         state = hidden[0]["state"]
         lines.append((state, f"{SYMBOLS[state]} and {len(hidden)} more, which status.html and status.json have"))
     return lines
+
+
+def _introduce(remedy: str) -> str:
+    """Only a command can be pasted. Other advice is a sentence, which begins with a capital letter."""
+    return remedy if remedy[:1].isupper() else f"try: {remedy}"

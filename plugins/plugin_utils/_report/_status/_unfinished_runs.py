@@ -39,7 +39,7 @@ def _parse_run(text: str) -> UnfinishedRun:
 
 
 def format_command(facts: ClusterFacts, run: UnfinishedRun) -> str:
-    return f"ansible-playbook {facts.settings.inventory} {run.arguments}"
+    return facts.settings.commands.format_arguments(run.arguments)
 
 
 def build_notes(facts: ClusterFacts) -> Iterator[dict[str, str]]:

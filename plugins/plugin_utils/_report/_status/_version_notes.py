@@ -11,10 +11,10 @@ from __future__ import annotations
 import datetime
 from collections.abc import Iterator, Mapping
 
-from ....module_utils import _component_table, _version
+from ....module_utils import _component_table
 from ..._common._facts._cluster_topology import get_trial_version
 from ..._settings._versions import _trial
-from ..._settings._versions._versions import is_valid, make_sort_key, parse_minor
+from ..._settings._versions._versions import make_sort_key, parse_minor
 from . import _vulnerabilities
 from ._model import ClusterFacts
 from ._terms import format_playbook
@@ -63,16 +63,14 @@ def _note_upgrades(facts: ClusterFacts, running: Mapping[str, str]) -> Iterator[
 
 def _note_newer_patches(facts: ClusterFacts, running: Mapping[str, str]) -> Iterator[str]:
     """Name the patch releases that the collection or the checksum file knows, but that upgrade would not install."""
-    known = set(facts.pinned)
-    for defaults in _version.DEFAULT_VERSIONS.values():
-        known.update(defaults.packages.items())
+    known = _vulnerabilities.list_known_versions(facts)
     patches = []
     for package, version in running.items():
-        candidates = [candidate for name, candidate in known if name == package and is_valid(name, candidate)]
+        candidates = [candidate for name, candidate in known if name == package]
         same_minor = [candidate for candidate in candidates if parse_minor(candidate) == parse_minor(version)]
         newest = max(same_minor, key=make_sort_key, default=version)
         target = facts.topology["upgrade_versions"][package]
         if make_sort_key(newest) > max(make_sort_key(version), make_sort_key(target)):
             patches.append(f"{package} {version} -> {newest}")
     if patches:
-        yield f"newer patches are known: {', '.join(patches)}. Set them in the inventory, and run the playbook upgrade"
+        yield f"newer patches are known: {', '.join(patches)}. Set them in the inventory, and run '{format_playbook(facts, 'upgrade')}'"

@@ -11,8 +11,9 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator
 
+from ....module_utils import _version
 from ....module_utils._problem import WARNING, Finding
-from ..._settings._versions._versions import make_sort_key
+from ..._settings._versions._versions import KUBERNETES, is_valid, make_sort_key
 from ._model import ClusterFacts
 from ._terms import VERSIONS, format_playbook
 
@@ -67,10 +68,27 @@ def build_notes(facts: ClusterFacts) -> Iterator[str]:
         remaining = _list_advisories(package, facts.topology["upgrade_versions"][package])
         unfixed = [advisory for advisory in _list_advisories(package, version) if advisory in remaining]
         if unfixed:
-            yield (
-                f"{package} {version} is vulnerable to {', '.join(unfixed)}. "
-                "The playbook upgrade installs a fix only if the inventory names a version that has it"
-            )
+            yield f"{package} {version} is vulnerable to {', '.join(unfixed)}. {_describe_fix(facts, package, version)}"
+
+
+def _describe_fix(facts: ClusterFacts, package: str, version: str) -> str:
+    """Name the oldest version without a known vulnerability, and how to get it."""
+    known = [candidate for name, candidate in list_known_versions(facts) if name == package]
+    newer = [candidate for candidate in known if make_sort_key(candidate) > make_sort_key(version)]
+    safe = [candidate for candidate in newer if not _list_advisories(package, candidate)]
+    if not safe:
+        return "This version of the collection knows no release with the fix"
+    fixed = min(safe, key=make_sort_key)
+    setting = f'cluster_version: "{fixed}"' if package == KUBERNETES else f'{package}: "{fixed}" in cluster_versions'
+    return f"{fixed} has the fix. Set {setting}, and run '{format_playbook(facts, 'upgrade')}'"
+
+
+def list_known_versions(facts: ClusterFacts) -> set[tuple[str, str]]:
+    """Return each package and version that is a default of the collection, or is pinned in the checksum file."""
+    known = set(facts.pinned)
+    for defaults in _version.DEFAULT_VERSIONS.values():
+        known.update(defaults.packages.items())
+    return {(package, version) for package, version in known if is_valid(package, version)}
 
 
 def _list_advisories(package: str, version: str) -> list[str]:

@@ -36,7 +36,7 @@ _TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
 LINE = re.compile(rf"(?P<host>\S+) (?P<verb>{_VERB}) at (?P<time>{_TIME}), its certificates end by (?P<end>{_TIME})")
 """A line as runs write it."""
 EDITED_LINE = re.compile(
-    rf"(?:node/)?((?:{USER_PREFIX})?[A-Za-z0-9][\w.@-]*|{USER_PREFIX}\*(?= {REVOKED})) ({_VERB}) "
+    rf"(?:node/)?((?:{USER_PREFIX})?[A-Za-z0-9][\w.@+-]*|{USER_PREFIX}\*(?= {REVOKED})) ({_VERB}) "
     rf"at ({_record.TIME}),? its certificates end by ({_record.TIME})",
     re.ASCII,
 )

@@ -138,6 +138,12 @@ def _check_membership(inventory: Inventory) -> Iterator[Problem]:
             what="there is no host in it, so there would be no API server",
             remedy="Put one host, or better three, into the group masters of the inventory",
         )
+    elif not inventory.workers and inventory.group("workers") and not _have_pools(inventory, inventory.masters):
+        yield Problem(
+            place="group workers",
+            what=f"no host would remain in it without {show_hosts(inventory.group('workers'))}, so no pod could run",
+            remedy="First add another worker with site. To run pods on the masters, put them into that group too",
+        )
     elif not inventory.workers and not _have_pools(inventory, inventory.masters):
         yield Problem(
             place="group workers",

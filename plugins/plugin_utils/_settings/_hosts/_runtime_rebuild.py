@@ -11,6 +11,7 @@ from typing import Any
 from ....module_utils import _component_table
 from ....module_utils._components import _runtime_damage
 from ....module_utils._problem import Problem, show_hosts
+from ..._common import _command
 from .._values import _text_values
 
 VARIABLE = "container_runtime_rebuild"
@@ -25,13 +26,13 @@ def format_options(hosts: Collection[str]) -> str:
     return f"--limit {names} -e {VARIABLE}={names}"
 
 
-def advise(component: str, *, host: str, journal: str, inventory: str) -> str:
+def advise(component: str, *, host: str, journal: str) -> str:
     """Return advice for a component that has not started. Empty unless the data of the runtime is damaged."""
     if component not in AFFECTED_COMPONENTS or not _runtime_damage.find_damage(journal):
         return ""
     return (
         f"The data of the container runtime on {host} is damaged. This command rebuilds it, and keeps all volumes: "
-        f"ansible-playbook {inventory} quorate.kubernetes.site {format_options([host])}"
+        f"{_command.format_playbook('site', format_options([host]))}"
     )
 
 

@@ -21,6 +21,7 @@ from . import _config_files, _repeated_flags, _schema, _text_formats, _types
 
 # With an unknown key in another file, its program does not start.
 IGNORE_UNKNOWN_KEYS = ("kubelet", "kube-proxy", _config_files.AUDIT_POLICY, _config_files.EVENT_RATE_LIMIT)
+MAX_TYPOS = 3
 MIN_SIMILARITY = 0.8
 
 
@@ -70,9 +71,8 @@ class Validator:
         known = self._schema.admission_plugins
         for name in names:
             if name and name not in known:
-                # A similar name, such as PodSecurity for PodSecurityPolicy, may be quite another plugin.
-                respelled = _find_respelled(name, known)
-                remedy = f"Did you mean {respelled}?" if respelled else ""
+                # A name with a further word, such as PodSecurityPolicy beside PodSecurity, is quite another plugin.
+                remedy = _suggest(name, [plugin for plugin in known if abs(len(plugin) - len(name)) <= MAX_TYPOS])
                 yield self._report_unknown(name, place=f"the plugin {show_name(name)} of {place}", remedy=remedy)
 
     def _validate_flag(self, name: str, text: str, *, place: str) -> Iterator[Problem]:

@@ -54,7 +54,7 @@ _JOURNALD_SETTING = re.compile(r"[A-Z][A-Za-z]*")
 _SUBJECT = re.compile(r"[^\x00-\x1f\x7f]{1,64}")
 _UNIT = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.@-]*")
 # It is also the name of a file.
-_USER = re.compile(r"|[A-Za-z0-9][A-Za-z0-9.@_-]{0,63}")
+_USER = re.compile(r"|[A-Za-z0-9][A-Za-z0-9.@+_-]{0,63}")
 _LINE = re.compile(r".*\S.*")
 _LOG_ENDPOINT = re.compile(r"|https?://[^\s/]+(/\S*)?|syslog\+(tls|tcp)://[^\s/:]+:\d+")
 _ALERTMANAGER = re.compile(r"https?://([\w.-]+|\[[0-9A-Fa-f]*:[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(/[^\s?#]*)?")
@@ -275,7 +275,7 @@ RULES: Mapping[str, ValueRule] = {
     "pki_renew_before_days": _DAYS,
     "pki_renewal_schedule": ValueRule("a systemd OnCalendar expression, such as weekly,", is_calendar),
     "pki_renewal_unit": _require_pattern("a name of a unit, such as quorate-renew,", _UNIT),
-    "pki_user": _require_pattern("a name of letters, digits and .@_-", _USER),
+    "pki_user": _require_pattern("a name of letters, digits and .@+_-", _USER),
     "pki_user_days": _DAYS,
     "pools_batch": _BATCH,
     "pools_certificate_days": _require_range("a number of days", 1, 365),

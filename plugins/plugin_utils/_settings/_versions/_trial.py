@@ -26,7 +26,7 @@ COMPLETE = "complete"
 
 OUTDATED_RECORD = (
     f"If a run has begun to complete the upgrade, {FILE} is outdated, and the data needs the new version. "
-    "Get the newest copy of that file, or correct it: see docs/upgrades.md#restore-with-an-outdated-record."
+    "Get the newest copy of that file, or correct it: see docs/recover.md#restore-with-an-outdated-record."
 )
 """Advice for a restore. If all masters are lost, the cluster may have no copy that corrects the record."""
 

@@ -76,7 +76,7 @@ def _check_request(inventory: Inventory) -> str:
             f"The trial of Kubernetes {trial.recorded_version} cannot be rolled back, because a run has begun to complete "
             "the upgrade. API servers may have stored objects that the former version cannot read. "
             f"If that run has not finished, repeat it with -e {VARIABLE}={_trial.COMPLETE}. "
-            "To go back by a snapshot, see docs/upgrades.md#undo-a-minor-upgrade-with-a-snapshot."
+            "To go back by a snapshot, see docs/recover.md#undo-a-minor-upgrade-with-a-snapshot."
         )
     if trial.request == _trial.COMPLETE and trial.recorded_state == _versions.ROLLED_BACK:
         return (

@@ -17,7 +17,7 @@ from typing import Any, Literal
 
 from ....module_utils import _diff
 from ..._action import _base
-from ..._common import _inventory_sources, _local
+from ..._common import _command, _local
 from ..._common._arguments import LocalPath
 from ..._common._facts import _cluster_topology, _observation
 from ..._common._run_files import _run_folder
@@ -182,11 +182,10 @@ def _list_next_steps(
     for name in _select_working(store, task_vars):
         del users[name]
     hosts = _cluster_topology.get_hosts(task_vars).values()
-    inventory = _inventory_sources.format_options(task_vars.get("ansible_inventory_sources") or [])
     return _lost_bans.list_commands(
         users,
         since=revocations[_expulsion.EVERYONE],
-        playbook=f"ansible-playbook {inventory} quorate.kubernetes.",
+        commands=_command.read(),
         has_metrics=any("node_metrics" in host["kinds"] for host in hosts),
         unreached=_list_unreached(task_vars),
     )

@@ -17,6 +17,7 @@ import shlex
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 
 from ....module_utils._artifacts._plan import Artifact, ArtifactError
+from ..._common import _command
 
 _SHA256 = re.compile(r"[0-9a-f]{64}\Z")
 GITHUB_RELEASE_URL = re.compile(
@@ -141,14 +142,12 @@ class Pins:
         lock: SHA-256 of installed files, by key of the artifact.
         lock_file: path of the lock file; empty if there is none.
         accepted: what may be downloaded without a pin, each as PACKAGE=VERSION, or as PACKAGE for all its versions.
-        inventory: the options that name the inventory of the run, for commands in errors.
     """
 
     official: Mapping[str, str]
     lock: Mapping[str, str]
     lock_file: str
     accepted: Collection[str]
-    inventory: str = ""
 
     def get_official_pin(self, artifact: Artifact) -> Pin | None:
         """Return the pin of the official file: the artifact itself, or the archive that contains it."""
@@ -237,7 +236,7 @@ class Pins:
         if not (releases and self.lock_file):
             return ""
         variable = shlex.quote(f"pin_versions={','.join(releases)}")
-        command = f"ansible-playbook {self.inventory or '-i INVENTORY'} quorate.kubernetes.pin -e {variable}"
+        command = _command.format_playbook("pin", "-e", variable)
         return f" This command adds them from upstream, and verifies signatures:\n  {command}"
 
 

@@ -31,12 +31,12 @@ def test_summary() -> None:
     assert result["lines"] == ["kubelet: restarted on w1; not ready for 1.5 s at most (w1), 1 at a time"]
 
 
-def test_failure_report_contains_the_version_to_resume_with() -> None:
+def test_failure_report_ends_with_the_command_to_resume_with() -> None:
     hosts = {"m1": {"cluster_topology": TOPOLOGY, "ansible_failed_result": {"msg": "no room"}}}
     text = failure_report.failure_report(["m1"], hosts)
     assert "m1: no room" in text
     assert "restarted" not in text
-    assert text.endswith("-e cluster_version=1.37.1")
+    assert text.splitlines()[-1].startswith("  ansible-playbook")
 
 
 def test_failure_report_has_the_cause_of_a_failed_loop() -> None:

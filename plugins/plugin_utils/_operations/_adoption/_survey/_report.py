@@ -14,6 +14,7 @@ from typing import Any
 from .....module_utils import _version
 from .....module_utils._adoption._model import ENCRYPTION_SETTING
 from .....module_utils._problem import Problem, show_hosts, show_name, strip_unprintable, to_one_line
+from ...._common import _command
 from ...._common._formats._unit_arguments import format_scalar
 from . import _group_vars, _inventory_files, _values
 from ._model import Difference, ManualSetting, Note, Proposal
@@ -96,15 +97,16 @@ def list_next_commands(proposal: Proposal, *, directory: str, official_files: Co
     cluster = proposal.cluster
     if proposal.is_refused or cluster is None:
         return []
-    inventory = shlex.quote(os.path.join(directory, _inventory_files.HOSTS_FILE))
-    prefix = f"ansible-playbook -i {inventory} quorate.kubernetes"
+    adoption = _command.Commands(
+        _command.list_inventory_options([os.path.join(directory, _inventory_files.HOSTS_FILE)])
+    )
     commands = []
     if cluster.user_choices.get("artifacts_source") != "directory":
         releases = find_unpinned_releases(proposal.variables[cluster.masters[0].name], official_files)
         if releases:
             extra_variable = shlex.quote("pin_versions=" + ",".join(releases))
-            commands.append(f"{prefix}.pin -e {extra_variable}")
-    return [*commands, f"{prefix}.adopt --check", f"{prefix}.adopt"]
+            commands.append(adoption.format_playbook("pin", "-e", extra_variable))
+    return [*commands, adoption.format_playbook("adopt", "--check"), adoption.format_playbook("adopt")]
 
 
 def render_markdown(proposal: Proposal, next_commands: Sequence[str]) -> str:

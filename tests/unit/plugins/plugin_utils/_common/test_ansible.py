@@ -272,7 +272,7 @@ def test_module_gets_the_modes_that_the_action_has_set(contact: Any) -> None:
 
 
 def test_result_with_a_message(contact: Any) -> None:
-    assert "Says something" in contact["output"]
+    assert "a: hello" in contact["output"]
     assert "Says nothing" not in contact["output"]
 
 

@@ -38,9 +38,9 @@ NOT_READY = {
     ],
 )
 def test_report(result: dict[str, Any], words: list[str]) -> None:
-    text = _failure.format_report({"m2": result}, command="ansible-playbook x.yml")
+    text = _failure.format_report({"m2": result})
     assert [word for word in words if word not in text] == []
-    assert text.endswith("\n  ansible-playbook x.yml")
+    assert text.splitlines()[-1].startswith("  ansible-playbook")
 
 
 @pytest.mark.parametrize(
@@ -55,17 +55,13 @@ def test_report(result: dict[str, Any], words: list[str]) -> None:
     ],
 )
 def test_report_lists_restarted_components_after_the_failures(restarted: list[str], lines: list[str]) -> None:
-    lines_of_report = _failure.format_report({"m2": {"msg": "no"}}, command="x", restarted=restarted).splitlines()
-    assert lines_of_report[:-2] == ["m2: no", *lines]
-    assert lines_of_report[-2].startswith("Hosts that were not reached yet")
+    lines_of_report = _failure.format_report({"m2": {"msg": "no"}}, restarted=restarted).splitlines()
+    assert lines_of_report[:-3] == ["m2: no", *lines]
+    assert lines_of_report[-3].startswith("Hosts that were not reached yet")
 
 
-def test_command_to_resume() -> None:
-    assert (
-        _failure.format_command(["upgrade.yml"], inventories=["in ventories/a"], limit="w*", version="1.37.1")
-        == "ansible-playbook -i 'in ventories/a' --limit 'w*' upgrade.yml -e cluster_version=1.37.1"
-    )
-    assert (
-        _failure.format_command(["site.yml"], inventories=["a"], limit="", version="1.37.1")
-        == "ansible-playbook -i a site.yml -e cluster_version=1.37.1"
-    )
+def test_hosts_with_the_same_failure_share_one_journal() -> None:
+    failures = {f"w{number}": {"failure": {**NOT_READY, "journal": f"pid {number}: no flag"}} for number in range(20)}
+    text = _failure.format_report({**failures, "m1": {"msg": "no space"}})
+    assert text.count("no flag") == text.count("no space") == 1
+    assert "w0, w1, w10, w11 and 16 more: " in text

@@ -97,6 +97,7 @@ def test_long_tasks(running: list[Started], since: float, now: float, lines: lis
             "no route",
             id="unreachable item",
         ),
+        pytest.param({"msg": "exit code 1", "stderr": "no space"}, "exit code 1\nno space", id="command"),
         pytest.param({"censored": "hidden by no_log"}, "hidden by no_log", id="secret"),
         pytest.param({"msg": "", "results": "none"}, "There is no message.", id="nothing"),
     ],
@@ -118,7 +119,8 @@ def test_message(result: Mapping[str, Any], message: str) -> None:
                 'The run failed after 2 s on m2, in the task "Restart etcd":',
                 "  It did not become ready.",
                 "          last line[2J",
-                "It also failed on m3.",
+                'It also failed on m3, in the task "Other":',
+                "  Another",
                 "Changes before the failure:",
                 "  m1: restart etcd",
                 NEXT,
@@ -131,7 +133,7 @@ def test_message(result: Mapping[str, Any], message: str) -> None:
             [
                 'The run failed after 2 s on m2, in the task "Check":',
                 *(f"  {number}" for number in range(10)),
-                "  (10 more lines, see above)",
+                "  (10 more lines, which -v shows)",
                 *(f"  {number}" for number in range(20, 30)),
                 NEXT,
             ],
@@ -174,7 +176,7 @@ def test_command_that_has_done_its_work_is_not_repeated_after_a_failure(
     )
 
 
-@pytest.mark.parametrize("remedy", ["To confirm, add -e reset_confirmed=true", "Run the playbook upgrade."])
+@pytest.mark.parametrize("remedy", ["Add -e reset_force=true", "Run the playbook upgrade."])
 def test_refusal_ends_with_its_own_remedy(remedy: str) -> None:
     refusal = Failure(host="m1", task="Check", message=f"Nothing was changed.\n{remedy}", has_remedy=True)
     assert _run_report.summarize([], [refusal], seconds=2, check=False)[-1].strip() == remedy

@@ -151,3 +151,31 @@ def test_bookkeeping_tasks_exist():
     files = Path(_summary.__file__).parents[3].glob("roles/reboot/tasks/*.yml")
     text = "".join(file.read_text() for file in files)
     assert [name for name in _summary.BOOKKEEPING_TASKS if f"name: {name}\n" not in text] == []
+
+
+@pytest.mark.parametrize(
+    ("change", "masters", "members", "is_down"),
+    [
+        pytest.param(component("m1", "kube-apiserver", "restart"), "m1", "e1 e2 e3", True, id="only API server"),
+        pytest.param(component("m1", "kube-apiserver", "restart"), "m1 m2", "e1", False, id="one of two API servers"),
+        pytest.param(component("m1", "kube-apiserver", "start"), "m1", "m1", False, id="new cluster"),
+        pytest.param(component("m1", "kubelet", "restart"), "m1", "m1", False, id="kubelet"),
+        pytest.param(component("e1", "etcd", "restart"), "m1 m2", "e1 e2", True, id="one of two members"),
+        pytest.param(component("e1", "etcd", "restart"), "m1", "e1 e2 e3", False, id="one of three members"),
+        pytest.param(task("m1", _summary.REBOOT_TASK), "m1", "e1 e2 e3", True, id="reboot of the only master"),
+        pytest.param(task("w1", _summary.REBOOT_TASK), "m1", "m1", False, id="reboot of a worker"),
+    ],
+)
+def test_preview_says_when_the_api_will_be_down(change, masters, members, is_down):
+    run = _summary.Run([change], is_check=True, masters=masters.split(), members=members.split())
+    assert any("API will be down" in line for line in _summary.format_summary(run)) == is_down
+
+
+def test_reboot_is_the_task_that_the_summary_knows():
+    tasks = (Path(__file__).resolve().parents[5] / "roles/reboot/tasks/reboot.yml").read_text()
+    assert yaml.safe_load(tasks)[0]["block"][0]["name"] == _summary.REBOOT_TASK
+
+
+def test_change_in_the_cluster_names_its_object():
+    change = task(CLUSTER, "Give the user the role", details=["create the RoleBinding shop/anna for the role edit"])
+    assert _summary.format_changes(_summary.Run([change])) == [f"  cluster: {change.details[0]}"]

@@ -132,3 +132,11 @@ def test_timer_from_a_template_without_the_inventory_is_kept(node):
     assert node.install("/srv/prod", program="/srv/watch.sh") == "watch"
     assert node.install("/srv/test") != "watch"
     assert node.install("/srv/prod", program="/srv/watch.sh --quiet") == "watch"
+
+
+@pytest.mark.parametrize(
+    ("days", "ends_with_ca", "is_advised"), [(300, False, True), (300, True, False), (3600, False, False)]
+)
+def test_renewal_is_advised_only_where_it_helps(days, ends_with_ca, is_advised):
+    text = _timers.describe_renewal(None, remedy="schedule it", seconds_left=days * 86400, ends_with_ca=ends_with_ca)
+    assert ("schedule it" in text) == is_advised

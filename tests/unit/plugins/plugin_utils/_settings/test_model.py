@@ -78,6 +78,11 @@ def test_inventory_without_problems(groups: dict[str, str]) -> None:
         pytest.param({"masters": "", "workers": "b"}, ["group masters: there is no host in it"], id="no masters"),
         pytest.param({"masters": "a"}, ["group workers: there is no host in it"], id="no workers"),
         pytest.param(
+            {"masters": "a", "workers": "b", "leaving": "b"},
+            ["group workers: no host would remain in it without b"],
+            id="last worker leaving",
+        ),
+        pytest.param(
             {"masters": "a", "workers": "b", "leaving": "a"},
             ["group masters: no host would remain in it", "group etcd: no member would remain"],
             id="last master leaving",

@@ -436,7 +436,7 @@ def test_topology_is_complete_with_a_limit(playbook: Playbook) -> None:
 @pytest.mark.parametrize(
     ("name", "layout", "counts"),
     [
-        pytest.param("stacked", "stacked", (3, 3, 2), id="stacked"),
+        pytest.param("../examples/cluster/inventory", "stacked", (3, 3, 2), id="stacked"),
         pytest.param("external", "external", (3, 2, 1), id="external"),
         pytest.param("single", "stacked", (1, 1, 1), id="single"),
         pytest.param("one_master", "stacked", (1, 1, 3), id="one_master"),

@@ -13,7 +13,13 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._conne
 HOSTS = "abcd"
 PEERS = {name: [other for other in HOSTS if other != name] for name in HOSTS}
 ALL_PAIRS = " ".join(map("".join, itertools.permutations(HOSTS, 2)))
-STATE = {"is_running": True, "ports": [2380], "runs_flannel": True, "pod_addresses": ["10.244.1.1"]}
+STATE = {
+    "is_running": True,
+    "ports": [2380],
+    "runs_flannel": True,
+    "has_stopped_firewall": False,
+    "pod_addresses": ["10.244.1.1"],
+}
 
 
 def fail_ports(pairs):
@@ -125,3 +131,12 @@ def test_new_node_without_flanneld_has_not_passed():
     stopped = Answers({**STATE, "runs_flannel": False})
     answers = {"a": Answers(STATE), "b": stopped, "etcd": stopped, "c": Answers(error="lost"), "left out": Answers()}
     assert sorted(_causes.find_unchecked(answers, flannel_nodes=["a", "b", "c", "left out"])) == ["b", "c"]
+
+
+def test_stopped_firewall_is_named_in_place_of_security_groups():
+    answers = {"a": Answers({**STATE, "has_stopped_firewall": True}), "b": Answers(STATE), "c": Answers()}
+    stopped = _causes.list_stopped_firewalls(answers)
+    [sentence], remedies = _causes.describe(fail_pods("da ab"), PEERS, stopped_firewalls=stopped)
+    assert sentence.startswith("pod-firewall is stopped on a,")
+    assert _causes.OPEN_PORTS not in remedies
+    assert _causes.OPEN_PORTS in _causes.describe(fail_pods("da db"), PEERS, stopped_firewalls=stopped)[1]

@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components import _runc_versions
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL, VERSIONS
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._command import Commands
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _version_changes
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight._model import (
     CommandLine,
@@ -64,7 +65,11 @@ def build_topology(wanted, *, kinds=KINDS, recorded=None, trial=None):
 
 def find_options(topology, observation=None, *, line=None, **facts):
     """Return the options of the printed command, or None if the run is not refused."""
-    facts = {"keep_versions": ["m1"], "command_line": CommandLine("-i hosts.yml", **(line or {})), **facts}
+    facts = {
+        "keep_versions": ["m1"],
+        "command_line": CommandLine(**{"commands": Commands(["-i", "hosts.yml"]), **(line or {})}),
+        **facts,
+    }
     findings = list(_version_changes.check(PreflightFacts(topology, {"m1": observation or observe()}, **facts)))
     if not findings:
         return None
@@ -121,8 +126,8 @@ def test_rebuilt_runtime_frees_the_node_but_not_its_control_plane():
         pytest.param({"kubernetes": NEXT_MINOR}, {"limit": "w1"}, [], id="minor version"),
         pytest.param(
             {"kubernetes": NEXT_MINOR, "runc": "9.9.9"},
-            {"variable_names": ["cluster_version", "cluster_versions", "pki_passphrase"], "variable_files": ["@a.yml"]},
-            ["@a.yml", f"cluster_version={NEXT_MINOR}", '{"cluster_versions": {"runc": "9.9.9"}}'],
+            {"variable_names": ["cluster_version", "cluster_versions", "pki_passphrase"]},
+            [f"cluster_version={NEXT_MINOR}", '{"cluster_versions": {"runc": "9.9.9"}}'],
             id="extra variables",
         ),
     ],

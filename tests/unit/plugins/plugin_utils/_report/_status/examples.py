@@ -70,11 +70,10 @@ def topology(workers: int = 3, *, external: bool = False, **changes: Any) -> dic
     }
 
 
-def host(name: str, kinds: list[str], **changes: Any) -> HostState:
+def host(kinds: list[str], **changes: Any) -> HostState:
     """A host on which all components run."""
     units = dict.fromkeys(_component_table.list_host_components(kinds), "active")
     return HostState(
-        login=f"root@{name}",
         **{
             "units": units,
             "versions": {unit: VERSIONS[PACKAGES[unit]] for unit in units if unit in PACKAGES},
@@ -136,9 +135,7 @@ def facts(
         **{
             "now": NOW,
             "topology": wants,
-            "hosts": {
-                name: host(name, one["kinds"], **(hosts or {}).get(name, {})) for name, one in wants["hosts"].items()
-            },
+            "hosts": {name: host(one["kinds"], **(hosts or {}).get(name, {})) for name, one in wants["hosts"].items()},
             "api": ApiState(**found),
             "etcd": EtcdState(**{"members": tuple(entries.values()), "spare": spare, **(etcd or {})}),
             "authorities": dict.fromkeys(("kubernetes", "etcd", "front_proxy"), NOW + 3000 * DAY),

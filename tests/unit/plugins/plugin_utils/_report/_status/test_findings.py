@@ -35,7 +35,7 @@ NO_ANSWER = {name: ApiServerState("", "no answer") for name in MASTERS}
 
 
 def units(kinds: list[str], **changes: str) -> dict[str, Any]:
-    return {"units": {**host("x", kinds).units, **changes}}
+    return {"units": {**host(kinds).units, **changes}}
 
 
 def shown(changes: dict[str, Any]) -> list[str]:
@@ -364,13 +364,15 @@ def test_limit_to_an_empty_host_says_nothing_about_the_rest_of_the_cluster():
 @pytest.mark.parametrize(
     ("changes", "command"),
     [
-        pytest.param({"members": {"m3": {"healthy": False}}}, "ssh root@m3 systemctl status etcd", id="on a host"),
         pytest.param(
-            {"snapshot": 0.0, "backup": 0.0}, "ansible-playbook -i inventory quorate.kubernetes.backup", id="playbook"
+            {"members": {"m3": {"healthy": False}}},
+            "ansible m3 -m shell -a 'journalctl --unit=etcd --lines=50'",
+            id="on a host",
         ),
+        pytest.param({"snapshot": 0.0, "backup": 0.0}, "ansible-playbook quorate.kubernetes.backup", id="playbook"),
         pytest.param(
             {"rotations": ("etcd",)},
-            "ansible-playbook -i inventory quorate.kubernetes.rotate_ca -e rotate_only=etcd",
+            "ansible-playbook quorate.kubernetes.rotate_ca -e rotate_only=etcd",
             id="unfinished rotation",
         ),
         pytest.param({"nodes": {"w2": {"cordoned": True}}}, "kubectl uncordon w2", id="kubectl"),
@@ -386,8 +388,8 @@ def test_no_command_connects_to_a_host_that_is_not_in_the_inventory() -> None:
     )
     servers = {**dict.fromkeys(MASTERS, ApiServerState("1.37.1")), "evil.example": ApiServerState("", "no answer")}
     commands = [one.remedy for one in _findings.run_checks(facts(etcd={"members": members}, api={"servers": servers}))]
-    assert "ssh root@m1 journalctl --unit=etcd --lines=50" in commands
-    assert not any(command.startswith("ssh evil") for command in commands)
+    assert "ansible m1 -m shell -a 'journalctl --unit=etcd --lines=50'" in commands
+    assert not any(command.startswith("ansible evil") for command in commands)
 
 
 def test_what_could_not_be_checked_is_not_healthy() -> None:
@@ -859,8 +861,8 @@ def test_command_for_a_shared_subnet_deletes_one_lease() -> None:
     hosts = {name: {"subnet": "10.244.1.0/24", "subnet_ipv6": f"fd00:{name[1]}::/64"} for name in ("w1", "w2")}
     [found] = _findings.run_checks(facts(hosts=hosts, wanted={"fixed_settings": {"flannel_etcd_prefix": "/net"}}))
     forget, delete, _site = (shlex.split(one) for one in found.remedy.split(" && "))
-    assert forget == ["ssh", "root@w2", "sudo", "rm", "/run/flannel/subnet.env"]
-    assert shlex.split(delete[2])[-2:] == ["del", "/net/subnets/10.244.1.0-24&fd00:2::-64"]
+    assert forget == ["ansible", "w2", "-m", "shell", "-a", "rm /run/flannel/subnet.env"]
+    assert shlex.split(delete[-1])[-2:] == ["del", "/net/subnets/10.244.1.0-24&fd00:2::-64"]
 
 
 def test_unsupported_version_is_a_warning() -> None:

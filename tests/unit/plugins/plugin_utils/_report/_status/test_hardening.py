@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._command import Commands
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _hardening,
     _page,
@@ -95,4 +96,4 @@ def test_note_names_its_hosts_and_leaves_the_cluster_healthy():
     assert (report["state"], report["findings"]) == ("healthy", [])
     assert report["notes"] == [{"category": "hardening", "what": what, "setting": f"{KUBELET}.seccompDefault"}]
     assert what in _page.render_page(report)
-    assert ("", f"  Note: {what}.") in _text.format_lines(report)
+    assert ("", f"  Note: {what}.") in _text.format_lines(report, commands=Commands())

@@ -52,7 +52,7 @@ def test_page_shows_the_cluster() -> None:
         "BROKEN",
         "production",
         "w2 is unreachable",
-        "ssh root@w2 systemctl --failed",
+        "ansible w2 -m shell -a 'systemctl --failed'",
         "zone a",
         "1.37.1 ★ leads etcd",
         "50 of 2048 MiB",

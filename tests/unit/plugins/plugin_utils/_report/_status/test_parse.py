@@ -54,7 +54,7 @@ def test_any_result_is_accepted(value: Any) -> None:
     for result in (value, {**dict.fromkeys(keys, value), "reachable": True}):
         assert isinstance(_parse.parse_api(result, hosts={}), _model.ApiState)
         assert isinstance(_parse.parse_etcd(result), _model.EtcdState)
-        assert _parse.parse_host(result, login="w1", plugin="flannel", wanted={}).problem
+        assert _parse.parse_host(result, plugin="flannel", wanted={}).problem
     entry = dict.fromkeys(
         ("name", "ready", "reason", "since", "version", "kind", "healthy", "database_size", "database_quota", "alarm"),
         value,
@@ -142,11 +142,8 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
         "clock_skew": 1.5,
         "etcd": {"free": 5.0, "snapshot": "20270115T080000Z.db"},
     }
-    host = _parse.parse_host(
-        {"ansible_facts": {"host_observation": observed}}, login="root@w1", plugin="flannel", wanted={}
-    )
+    host = _parse.parse_host({"ansible_facts": {"host_observation": observed}}, plugin="flannel", wanted={})
     assert host == _model.HostState(
-        "root@w1",
         units=units,
         versions={"kubelet": "1.37.1"},
         certificates=(_model.CertificateExpiry("etcd", 0.0), _model.CertificateExpiry("kubelet", 0.0)),
@@ -161,8 +158,8 @@ def test_observation_of_a_host(timer: str, units: dict[str, str]) -> None:
 
 
 def test_unreachable_host() -> None:
-    host = _parse.parse_host({"unreachable": True, "msg": "No route\nto host"}, login="w1", plugin="flannel", wanted={})
-    assert host == _model.HostState("w1", problem="No route to host", unreachable=True)
+    host = _parse.parse_host({"unreachable": True, "msg": "No route\nto host"}, plugin="flannel", wanted={})
+    assert host == _model.HostState(problem="No route to host", unreachable=True)
 
 
 def test_example_is_healthy() -> None:
@@ -195,7 +192,6 @@ def test_what_was_taken_from_a_host() -> None:
     }
     host = _parse.parse_host(
         {"ansible_facts": {"host_observation": observed}},
-        login="w1",
         plugin="flannel",
         wanted={"address": "192.0.2.1", "kinds": ["node"], "expects": {"programs_directory": "/opt"}},
         binary_directories=["/opt"],

@@ -29,7 +29,7 @@ def parse_empty_host(**sections):
         "space": {},
         **sections,
     }
-    return _parse.parse_host({"ansible_facts": {"host_observation": observed}}, login="w1", plugin="flannel", wanted={})
+    return _parse.parse_host({"ansible_facts": {"host_observation": observed}}, plugin="flannel", wanted={})
 
 
 @pytest.mark.parametrize(
@@ -48,12 +48,12 @@ def parse_empty_host(**sections):
         (
             {"overrides": {"kubelet": {"blocking": ["/a replaces it"], "settings": {}}}},
             "w1, w2: /a replaces it",
-            "status kubelet",
+            "cat kubelet'",
         ),
         (
             {"overrides": {"kubelet": {"blocking": [], "settings": SETTINGS}}},
             "w1, w2: /a.conf overrides maxPods of kubelet",
-            "status kubelet",
+            "cat kubelet'",
         ),
         (
             {"components": {"kubelet": {"unit": UNIT, "program_digest": "1"}}, "artifacts": {"/opt/kubelet": "2"}},

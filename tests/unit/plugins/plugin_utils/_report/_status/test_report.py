@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 from typing import Any
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._command import Commands
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _report, _text
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status._model import (
     CertificateExpiry,
@@ -28,7 +30,7 @@ BROKEN: dict[str, Any] = {
 
 
 def text(**changes: Any) -> list[str]:
-    return [line for _state, line in _text.format_lines(_report.build_report(facts(**changes)))]
+    return [line for _state, line in _text.format_lines(_report.build_report(facts(**changes)), commands=Commands())]
 
 
 def test_healthy_cluster_needs_five_lines() -> None:
@@ -71,13 +73,14 @@ def test_drill_warns_only_if_it_has_failed_or_is_old(drill: DrillState, days: in
 def test_problems_come_with_commands() -> None:
     assert text(**BROKEN)[1:] == [
         f"{_text.SYMBOLS['broken']} etcd          m3 is unreachable; no further member may fail (for 2 h)",
-        "                try: ssh root@m3 systemctl --failed",
+        "                try: ansible m3 -m shell -a 'systemctl --failed'",
         "‼ certificates  w4: the certificate of kubelet expires in 21 days",
-        "                try: ansible-playbook -i inventory quorate.kubernetes.renew_certificates",
+        "                try: ansible-playbook quorate.kubernetes.renew_certificates",
         "√ admission, workloads, backups, inventory",
         "? not checked: network, DNS, load balancers, keys, versions; the units and files on m3",
-        "  Certificates: valid until 2027-02-05 20:00 UTC; no timer on this control node renews them: run the playbook schedule_renewal",
-        "  Backups: no timer on this control node takes them off the hosts: run the playbook schedule_backup",
+        "  Certificates: valid until 2027-02-05 20:00 UTC; no timer on this control node renews them: "
+        "ansible-playbook quorate.kubernetes.schedule_renewal --become",
+        "  Backups: no timer on this control node takes them off the hosts: ansible-playbook quorate.kubernetes.schedule_backup --become",
         "  Last passed drill: none is known; the playbook drill tests the latest backup",
     ]
 
@@ -94,7 +97,7 @@ def test_data_is_stable() -> None:
         "what": "m3 is unreachable; no further member may fail",
         "hosts": ["m3"],
         "since": "2027-01-15T05:55:00Z",
-        "command": "ssh root@m3 systemctl --failed",
+        "command": "ansible m3 -m shell -a 'systemctl --failed'",
     }
     hosts = {host["name"]: host for host in report["hosts"]}
     assert hosts["m1"] == {
@@ -145,3 +148,18 @@ def test_add_on_of_the_inventory_that_is_not_installed():
     assert "not installed" not in str(
         _report.build_report(facts(wanted=wanted, api={**api, "unread": ("the records",)}))
     )
+
+
+@pytest.mark.parametrize(
+    ("kubeconfig", "command"), [("", "kubectl"), ("my dir/admin", "kubectl --kubeconfig='my dir/admin'")]
+)
+def test_kubectl_gets_the_kubeconfig_unless_the_shell_has_it(kubeconfig, command) -> None:
+    cordoned = facts(nodes={"w1": {"cordoned": True}})
+    settings = dataclasses.replace(cordoned.settings, kubeconfig=kubeconfig)
+    [finding] = _report.build_report(dataclasses.replace(cordoned, settings=settings))["findings"]
+    assert finding["command"] == f"{command} uncordon w1"
+
+
+def test_stopped_component_is_answered_with_site() -> None:
+    [finding] = _report.build_report(facts(hosts={"w1": {"units": {"kubelet": "inactive"}}}))["findings"][:1]
+    assert finding["command"] == "ansible-playbook quorate.kubernetes.site"

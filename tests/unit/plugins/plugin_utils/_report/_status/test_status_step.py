@@ -11,7 +11,6 @@ from unittest import mock
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _units
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common import _inventory_sources
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _status_step
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import (
     _authority,
@@ -133,27 +132,4 @@ def test_authorities_rotations_and_snapshots_of_the_control_node(run: Run) -> No
     assert sorted(result["report"]["authorities"]) == ["etcd", "front_proxy", "kubernetes"]
     assert result["report"]["last_snapshot"] == "2026-01-01T00:00:00Z"
     commands = [one["command"] for one in result["report"]["findings"]]
-    assert "ansible-playbook -i inventory quorate.kubernetes.rotate_ca -e rotate_only=etcd" in commands
-
-
-@pytest.mark.parametrize(
-    ("variables", "destination"),
-    [
-        pytest.param({}, "w1", id="name"),
-        pytest.param({"ansible_host": "192.0.2.1"}, "192.0.2.1", id="address"),
-        pytest.param({"ansible_host": "192.0.2.1", "ansible_user": "admin"}, "admin@192.0.2.1", id="user"),
-        pytest.param({"ansible_host": "{{ address }}", "ansible_user": "{{ user }}"}, "w1", id="expressions"),
-        pytest.param({"ansible_user": "admin", "ansible_port": 2222}, "ssh://admin@w1:2222", id="port"),
-        pytest.param({"ansible_host": "2001:db8::1", "ansible_port": 2222}, "ssh://[2001:db8::1]:2222", id="IPv6"),
-    ],
-)
-def test_login(variables: dict[str, str], destination: str) -> None:
-    assert _status_step.build_ssh_destination("w1", variables) == destination
-
-
-def test_inventory_options(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    (tmp_path / "my cluster").mkdir()
-    monkeypatch.chdir(tmp_path)
-    assert _inventory_sources.format_options([str(tmp_path / "my cluster"), "m1,"]) == "-i 'my cluster' -i m1,"
-    monkeypatch.chdir("/usr/share")
-    assert _inventory_sources.format_options(["/etc"]) == "-i /etc"
+    assert "ansible-playbook quorate.kubernetes.rotate_ca -e rotate_only=etcd" in commands

@@ -9,6 +9,7 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status import _observe
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import ProbeResult, Symptom
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._command import Commands
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _checks,
     _findings,
@@ -31,9 +32,7 @@ SCHEDULER = Symptom("kube-scheduler", "nobody takes its Lease", True)
 SILENT = Symptom("coredns-1", "does not answer", True, "pod", "kube-system", "coredns-1", "w1")
 CRASH = Symptom("Deployment shop/web", "CrashLoopBackOff", False, "pod", "shop", "web-1")
 REFUSAL = Symptom("m2", "timeout", True)
-WITHOUT_SCHEDULER = {
-    "units": {**host("m1", ["etcd", "master", "node", "containerd"]).units, "kube-scheduler": "failed"}
-}
+WITHOUT_SCHEDULER = {"units": {**host(["etcd", "master", "node", "containerd"]).units, "kube-scheduler": "failed"}}
 
 
 def checks(symptoms, **changes):
@@ -163,7 +162,7 @@ def test_symptoms_are_not_trusted(value):
     assert all(
         re.fullmatch(r"[\w ./:=@-]+", one["command"]) and " --token" not in one["command"] for one in report["findings"]
     )
-    assert all(line.isprintable() for _state, line in _text.format_lines(report))
+    assert all(line.isprintable() for _state, line in _text.format_lines(report, commands=Commands()))
     assert "<script>" not in _page.render_page(report)
 
 

@@ -20,7 +20,7 @@ NO_ETCD = {"problem": "no certificate", "members": ()}
 SINCE = "2027-01-15T07:00:00Z"
 LOST = {"udp": "no answer", "tcp": ""}
 NO_DNS = {"servers": ["10.96.0.10"], "name_servers": [], "name": "kubernetes", "host": LOST, "pods": LOST}
-NO_FLANNEL = {"units": {**host("w1", ["node", "containerd"]).units, "flanneld": "failed"}}
+NO_FLANNEL = {"units": {**host(["node", "containerd"]).units, "flanneld": "failed"}}
 
 
 def build(*, limit=None, **changes):
@@ -51,24 +51,24 @@ def found(**symptoms):
             "Get the right pki",
             id="other CAs",
         ),
-        pytest.param({"api": NO_MASTER, "limit": ["w1"]}, "api", "status kube-apiserver", id="limit"),
+        pytest.param({"api": NO_MASTER, "limit": ["w1"]}, "api", "--unit=kube-apiserver --lines=50'", id="limit"),
         pytest.param(
             {"api": NO_MASTER, "limit": ["w1"], "wanted": {"masters": ["m1"], "maintenance": {"m1": SINCE}}},
             "api",
-            "status kube-apiserver",
+            "--unit=kube-apiserver --lines=50'",
             id="the only master is off for maintenance",
         ),
         pytest.param(
             {"api": NO_API, "limit": ["w1"], "wanted": {"masters": ["m1"], "maintenance": {"m1": SINCE}}},
             "api",
-            "status kube-apiserver",
+            "--unit=kube-apiserver --lines=50'",
             id="its API server is stopped for maintenance",
         ),
         pytest.param({"api": {"unread": ("/api/v1/nodes: timed out",)}}, "nodes", "readyz?verbose'", id="list"),
         pytest.param(
             {"api": {"symptoms": {"dns": ProbeResult(failure="timed out")}}}, "dns", "readyz?verbose'", id="probe"
         ),
-        pytest.param({"etcd": NO_ETCD}, "etcd", "--lines=50", id="etcd"),
+        pytest.param({"etcd": NO_ETCD}, "etcd", "--unit=etcd --lines=50'", id="etcd"),
     ],
 )
 def test_run_that_cannot_ask_fails_and_names_the_remedy(changes, category, remedy):
@@ -84,7 +84,7 @@ def test_pki_that_cannot_sign_is_blamed_and_not_the_api_servers():
     report = _report.build_report(dataclasses.replace(facts(), api=api))
     [finding] = report["findings"]
     assert (report["state"], finding["category"], report["categories"]["api"]) == ("broken", "keys", "unknown")
-    assert "pki_passphrase" in finding["command"]
+    assert "pki_passphrase" in finding["what"]
     assert {entry["state"] for entry in report["hosts"]} == {"unknown"}
 
 

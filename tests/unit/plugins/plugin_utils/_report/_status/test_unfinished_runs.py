@@ -19,7 +19,7 @@ REBOOT = json.dumps({**HOLDER, "command": "quorate.kubernetes.reboot", "options"
 @pytest.mark.parametrize(
     ("by_run", "command"),
     [
-        (True, "ansible-playbook -i inventory quorate.kubernetes.reboot --limit w2 -e reboot_all=true"),
+        (True, "ansible-playbook quorate.kubernetes.reboot --limit w2 -e reboot_all=true"),
         (False, "kubectl uncordon w2"),
     ],
 )

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import dataclasses
 import datetime
+import re
 from pathlib import Path
 
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._command import Commands
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import (
     _page,
     _report,
@@ -120,4 +122,11 @@ def test_note_is_shown_and_leaves_the_cluster_healthy():
     report = _report.build_report(cluster({"coredns": "1.13.1"}, named=["coredns"]))
     assert (report["state"], report["findings"]) == ("healthy", [])
     assert "CVE-2026-26018" in _page.render_page(report)
-    assert any("CVE-2026-26018" in line for _state, line in _text.format_lines(report))
+    assert any("CVE-2026-26018" in line for _state, line in _text.format_lines(report, commands=Commands()))
+
+
+def test_vulnerability_of_a_named_version_comes_with_the_fix_and_its_command():
+    [note] = _vulnerabilities.build_notes(cluster({"coredns": "1.13.1"}, named=["coredns"]))
+    fixed = re.search(r'coredns: "(.*?)"', note)[1]
+    assert not any(known.package == "coredns" and known.affects(fixed) for known in KNOWN)
+    assert "ansible-playbook quorate.kubernetes.upgrade" in note

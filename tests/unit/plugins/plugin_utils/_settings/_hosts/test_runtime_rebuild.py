@@ -24,9 +24,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._host
     ],
 )
 def test_only_damaged_data_gets_the_advice(component, journal, is_damaged):
-    assert (
-        f"{VARIABLE}=w1" in _runtime_rebuild.advise(component, host="w1", journal=journal, inventory="-i hosts.yml")
-    ) == is_damaged
+    assert (f"{VARIABLE}=w1" in _runtime_rebuild.advise(component, host="w1", journal=journal)) == is_damaged
 
 
 @pytest.mark.parametrize(

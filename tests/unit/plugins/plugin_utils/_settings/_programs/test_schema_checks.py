@@ -120,7 +120,8 @@ def test_setting_that_would_be_ignored(variables: dict[str, Any], expected: str)
     [
         ({CONFIG: {"featureGates": {"allAlpha": True}}}, "AllAlpha?"),
         ({CONFIG: {"featureGates": {"NodeSwap": False}}}, "locked to true"),
-        ({"masters_admission_plugins": ["AlwaysPullImages", "PodSecurityPolicy"]}, "PodSecurityPolicy"),
+        ({"masters_admission_plugins": ["AlwaysPullImages", "PodSecurityPolicy"]}, "Remove it"),
+        ({"masters_admission_plugins": ["AlwaysPullImage"]}, "AlwaysPullImages?"),
         ({API: {"disable-admission-plugins": ["Priority", "servicEaccount"]}}, "ServiceAccount?"),
         ({"masters_scheduler_config": {"profile": []}}, "does not start"),
         ({FLAGS: {"maxPods": 200}}, "max-pods?"),

@@ -172,7 +172,7 @@ CASES: dict[str, tuple[list[Any], list[Any]]] = {
     "pki_backup_unit": (["quorate-backup"], ["", "a b"]),
     "pki_renewal_schedule": (["weekly", "*-*-* 02:00"], ["", "every week", "weekly\nOnBootSec=1"]),
     "pki_renewal_unit": (["quorate-renew"], ["", "a b", "a/b"]),
-    "pki_user": (["", "anna", "anna@example.com"], ["../anna", "a b", ".anna", "a" * 65]),
+    "pki_user": (["", "anna", "anna@example.com", "anna+ci@example.com"], ["../anna", "a b", ".anna", "a" * 65]),
     "pki_user_days": ([1, 365], [0, 36501]),
     "pools_batch": ([1, "20%"], [0, "0%", True]),
     "pools_certificate_days": ([1, 365], [0, 366]),

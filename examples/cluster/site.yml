@@ -1,0 +1,3 @@
+---
+- name: Build the cluster, or apply changes of the inventory
+  ansible.builtin.import_playbook: quorate.kubernetes.site
