@@ -122,10 +122,10 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Add this host as a learner
+- name: Add this host as a learner, unless it is a member
   quorate.kubernetes.etcd_member:
-    name: m4
-    peer_urls: [https://192.0.2.14:2380]
+    name: "{{ inventory_hostname }}"
+    peer_urls: ["https://{{ ansible_host }}:2380"]
     endpoints: [https://192.0.2.11:2379, https://192.0.2.12:2379, https://192.0.2.13:2379]
     state: learner
   register: etcd_joined
@@ -134,7 +134,7 @@ EXAMPLES = r"""
 
 - name: Promote it to a voter
   quorate.kubernetes.etcd_member:
-    name: m4
+    name: "{{ inventory_hostname }}"
     endpoints: [https://192.0.2.11:2379, https://192.0.2.12:2379, https://192.0.2.13:2379]
 
 - name: Remove a member

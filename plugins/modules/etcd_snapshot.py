@@ -140,15 +140,10 @@ EXAMPLES = r"""
   quorate.kubernetes.etcd_snapshot:
     path: /var/lib/quorate/snapshots/20261121T120000Z.db
 
-- name: Restore the snapshot on each member
+- name: Check that it is intact
   quorate.kubernetes.etcd_snapshot:
     path: /var/lib/quorate/snapshots/20261121T120000Z.db
-    data_directory: /var/lib/etcd-restored
-    name: m1
-    peer_urls: [https://192.0.2.11:2380]
-    initial_cluster: m1=https://192.0.2.11:2380,m2=https://192.0.2.12:2380,m3=https://192.0.2.13:2380
-    token: kubernetes-20261121T120000Z
-    state: restored
+    state: verified
 """
 
 RETURN = r"""

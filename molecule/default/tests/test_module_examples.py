@@ -26,9 +26,7 @@ OF_THE_USER = {
     "templates/deployment.yml.j2": "{apiVersion: v1, kind: ConfigMap, metadata: {name: {{ 'web' }}, namespace: shop}}",
 }
 CLEAN_UP = {
-    "etcd_snapshot": [
-        {"ansible.builtin.command": "rm -r /var/lib/etcd-restored /var/lib/quorate/snapshots/20261121T120000Z.db"}
-    ],
+    "etcd_snapshot": [{"ansible.builtin.command": "rm /var/lib/quorate/snapshots/20261121T120000Z.db"}],
     "manifests": [
         {
             "quorate.kubernetes.manifests": {

@@ -221,7 +221,7 @@ def _collect_run(arguments: Arguments, task_vars: Mapping[str, Any]) -> _summary
         next_steps.append(step)
     elif not is_check:
         # A restore on empty masters looks like a new cluster, but has its own next step.
-        playbook_steps = [step for step in arguments.next if step]
+        playbook_steps = [" ".join(step.split()) for step in arguments.next if step]
         next_steps.extend(playbook_steps or _suggest_after_build(topology, changes, task_vars))
         next_steps.extend(_suggest_in_trial(topology))
     elif changes:
