@@ -48,11 +48,11 @@ unexport CI_PROJECT_DIR GITHUB_WORKSPACE JENKINS_URL
 LAB := $(VENV)/bin/python -m lab
 SCENARIOS := $(VENV)/bin/python -m tests.gate.scenarios
 
-# A default version of the component table: $(call version,NEWEST or PREVIOUS,PACKAGE).
+# A default version of the component table: $(call version,CURRENT or PREVIOUS,PACKAGE).
 version = $(shell python3 -c 'from lab import versions; print(versions.$(1)["$(2)"])')
 
 # The versions of etcd for the integration tests.
-TESTED_ETCD = $(call version,NEWEST,etcd) $(call version,PREVIOUS,etcd)
+TESTED_ETCD = $(call version,CURRENT,etcd) $(call version,PREVIOUS,etcd)
 
 # It takes long to build, and only long tests run it.
 LOG_SHIPPER := $(if $(QUORATE_TEST_SHORT),,otelcol_contrib)
@@ -340,8 +340,8 @@ check-downloads: venv ## check each default file and image at upstream; it needs
 	@PYTHONPATH=collections python -u -m tests.gate.downloads $(ARGS)
 
 .PHONY: new-version
-new-version: setup ## prepare a version of Kubernetes, and try the settings of the collection with it: KUBERNETES=1.38.0
-	@PYTHONPATH=collections python -u -m tests.new_version $(or $(KUBERNETES),$(error name the version, such as KUBERNETES=1.38.0)) $(if $(ETCD),--etcd $(ETCD)) $(ARGS)
+new-version: setup ## prepare a version of Kubernetes, and try the settings of the collection with it: KUBERNETES=1.39.0
+	@PYTHONPATH=collections python -u -m tests.new_version $(or $(KUBERNETES),$(error name the version, such as KUBERNETES=1.39.0)) $(if $(ETCD),--etcd $(ETCD)) $(ARGS)
 
 .PHONY: collection
 collection: venv ## build the collection into dist/

@@ -16,7 +16,7 @@ from .binaries import Builder
 from .conformance import command as conformance
 from .podman import Lab, parallel
 from .process import LabError, locked, print_status
-from .versions import ADDONS, NEWEST, ON_REQUEST, ONLY_FOR_TESTS, PACKAGES, PREVIOUS, packages_to_build
+from .versions import ADDONS, CURRENT, ON_REQUEST, ONLY_FOR_TESTS, PACKAGES, PREVIOUS, packages_to_build
 
 
 def parser() -> argparse.ArgumentParser:
@@ -108,7 +108,7 @@ def run_kubeadm(path: Path, cache: paths.Cache, *, upgrade: bool) -> None:
     from .kubeadm import cluster, software  # only now, because they need PyYAML
 
     target = cluster.of_inventory(path, cache)
-    version = (NEWEST if upgrade else PREVIOUS)["kubernetes"]
+    version = (CURRENT if upgrade else PREVIOUS)["kubernetes"]
     (target.upgrade if upgrade else target.build)(software.ensure(cache, version))
     kubeconfig = (path if path.is_dir() else path.parent) / "kubeadm.kubeconfig"
     target.write_kubeconfig(kubeconfig)

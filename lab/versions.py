@@ -30,8 +30,12 @@ DEFAULT_VERSIONS = {
 }
 OLDEST = DEFAULT_VERSIONS[_component_table.KUBERNETES[0]]
 NEWEST = DEFAULT_VERSIONS[_component_table.KUBERNETES[-1]]
+# What a new cluster gets.
+CURRENT = DEFAULT_VERSIONS[_component_table.DEFAULT_KUBERNETES]
 # The upgrade scenarios start from it. Some other scenarios use it, too.
-PREVIOUS = DEFAULT_VERSIONS[_component_table.KUBERNETES[-2]]
+PREVIOUS = DEFAULT_VERSIONS[
+    _component_table.KUBERNETES[_component_table.KUBERNETES.index(_component_table.DEFAULT_KUBERNETES) - 1]
+]
 # It is not supported. Clusters that try it get the other packages of the newest supported one.
 NEXT_MINOR = f"1.{int(_component_table.KUBERNETES[-1].split('.')[1]) + 1}"
 
@@ -43,7 +47,7 @@ PER_MINOR_VERSION: Mapping[str, Mapping[str, str]] = {
 ETCD, COREDNS = PER_MINOR_VERSION["etcd"], PER_MINOR_VERSION["coredns"]
 
 DEFAULT: Mapping[str, str] = {
-    **{name: version for name, version in NEWEST.items() if name not in PER_MINOR_VERSION},
+    **{name: version for name, version in CURRENT.items() if name not in PER_MINOR_VERSION},
     **OVERRIDES,
     "agnhost": "2.66.1",
     "cert_manager": "1.21.3",
@@ -66,7 +70,7 @@ ADDONS = tuple(_component_table.get_addon_packages())
 ON_REQUEST = ("cert_manager", "csi_attacher", "csi_mock_driver", "kwok", "velero", *ADDONS)
 
 # The release of Kubernetes whose sources agnhost and the mock CSI driver are built from.
-IMAGES_FROM_KUBERNETES = NEWEST["kubernetes"]
+IMAGES_FROM_KUBERNETES = CURRENT["kubernetes"]
 
 
 def minor(version: str) -> str:

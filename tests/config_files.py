@@ -64,3 +64,16 @@ ACCEPTED = [
     ),
     ("EventRateLimit", {"limits": [{"type": "Namespace", "qps": 50, "burst": 100, "cacheSize": 2000}]}),
 ]
+
+
+# kubelet finds these only after it has validated its file. So the scenario default gives them to the kubelet of a node.
+REFUSED_ON_A_NODE = [
+    {"authorization": {"mode": "Unknown"}},
+    {"configMapAndSecretChangeDetectionStrategy": "Unknown"},
+    {"cpuManagerPolicy": "Unknown"},
+    {"cpuManagerPolicy": "static"},
+    {"evictionSoft": {"memory.available": "1Gi"}},
+    {"memoryManagerPolicy": "Unknown"},
+    {"memoryManagerPolicy": "Static"},
+    {"tlsMinVersion": "Unknown"},
+]

@@ -57,8 +57,8 @@ def private_files(hosts):
 
 
 def raw(*edits):
-    text = FIXTURE.read_text(encoding="utf-8").replace("KUBERNETES_VERSION", _version.NEWEST.kubernetes)
-    hosts = json.loads(text.replace("ETCD_VERSION", _version.NEWEST.etcd))
+    text = FIXTURE.read_text(encoding="utf-8").replace("KUBERNETES_VERSION", _version.DEFAULT.kubernetes)
+    hosts = json.loads(text.replace("ETCD_VERSION", _version.DEFAULT.etcd))
     shared = json.dumps({part: hosts["m1"].pop(part) for part in ("api", "etcd")})
     own = json.dumps(hosts.pop("m1"))
     public = {f"{name}.crt": certificate(name) for name in ("ca", "etcd/ca", "front-proxy-ca")}

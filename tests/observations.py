@@ -41,7 +41,7 @@ def system(*addresses, **changes):
         "addresses": {"127.0.0.1": "lo", **{address: f"eth{number}" for number, address in enumerate(addresses)}},
         "login_address": "",
         "listeners": [{"protocol": "tcp", "address": "0.0.0.0", "port": 22}],  # noqa: S104 - nothing is bound
-        "resolver": {"path": "/etc/resolv.conf", "loopback": ""},
+        "resolver": {"path": "/etc/resolv.conf", "loopback": "", "without_wildcards": ""},
         "cni": None,
         "unloadable_modules": {},
         "firewall": "",

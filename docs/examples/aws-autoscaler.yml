@@ -4,7 +4,8 @@
 # 1. Create the masters with the tag kubernetes.io/cluster/kubernetes. The cloud controller manager and the autoscaler use their instance
 #    profile, and document the IAM permissions that they need.
 #
-# 2. Name the hosts in the inventory by their instance IDs. A private DNS name works only if it has at most 49 characters.
+# 2. Name the hosts in the inventory by their private DNS names, such as ip-10-0-1-11.eu-central-1.compute.internal, with at most 49 characters.
+#    The machines of the pool are named by their instance IDs, and no host of the inventory may match the names of a pool.
 #    Set in inventory/group_vars/all.yml:
 #
 #      cluster_cloud_provider: external

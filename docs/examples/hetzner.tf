@@ -1,6 +1,12 @@
 # The network and the masters of a cluster at Hetzner. The cluster autoscaler creates the workers: see docs/pools.md#autoscale-at-hetzner.
 # This example is untested. Hetzner's firewalls do not filter the private network. Add one for the public addresses.
 
+terraform {
+  required_providers {
+    hcloud = { source = "hetznercloud/hcloud" }
+  }
+}
+
 variable "server_type" {}
 variable "ssh_key" {}
 

@@ -15,11 +15,14 @@ import dataclasses
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Optional, Union
 
-KUBERNETES = ("1.35", "1.36", "1.37")
+KUBERNETES = ("1.35", "1.36", "1.37", "1.38")
 """The supported minor versions of Kubernetes. A version in the table is the same for all of them, or given for each."""
 
+DEFAULT_KUBERNETES = "1.37"
+"""That of a new cluster whose inventory names no version."""
+
 END_OF_LIFE: Mapping[str, Mapping[str, str]] = {
-    "kubernetes": {"1.35": "2027-02-28", "1.36": "2027-06-28", "1.37": "2027-10-28"},
+    "kubernetes": {"1.35": "2027-02-28", "1.36": "2027-06-28", "1.37": "2027-10-28", "1.38": "2028-02-28"},
     # etcd announces no dates. A minor version ends with the release of the second one after it.
     "etcd": {},
 }
@@ -451,7 +454,7 @@ _STATIC_ARCHIVE = "https://github.com/containerd/containerd/releases/download/v{
 PACKAGES = (
     Package(
         name="kubernetes",
-        version={"1.35": "1.35.11", "1.36": "1.36.8", "1.37": "1.37.4"},
+        version={"1.35": "1.35.11", "1.36": "1.36.8", "1.37": "1.37.4", "1.38": "1.38.0"},
         source={
             "url": "https://dl.k8s.io/v{version}/bin/linux/{architecture}/{file}",
             "checksum": "https://dl.k8s.io/v{version}/bin/linux/{architecture}/{file}.sha256",
@@ -460,7 +463,7 @@ PACKAGES = (
     ),
     Package(
         name="etcd",
-        version={"1.35": "3.6.18", "1.36": "3.6.18", "1.37": "3.7.5"},
+        version={"1.35": "3.6.18", "1.36": "3.6.18", "1.37": "3.7.5", "1.38": "3.7.5"},
         source={
             "url": "https://github.com/etcd-io/etcd/releases/download/v{version}/etcd-v{version}-linux-{architecture}.tar.gz",
             "member": "etcd-v{version}-linux-{architecture}/{file}",
@@ -470,7 +473,7 @@ PACKAGES = (
     ),
     Package(
         name="coredns",
-        version={"1.35": "1.15.0", "1.36": "1.15.0", "1.37": "1.15.0"},
+        version={"1.35": "1.15.0", "1.36": "1.15.0", "1.37": "1.15.0", "1.38": "1.15.0"},
         source={"image": True},
         files={"coredns.tar": {"kinds": ["node"]}},
     ),
@@ -533,7 +536,7 @@ PACKAGES = (
     # Its minor version has to be that of Kubernetes.
     Package(
         name="crio",
-        version={"1.35": "1.35.10", "1.36": "1.36.8", "1.37": "1.37.3"},
+        version={"1.35": "1.35.10", "1.36": "1.36.8", "1.37": "1.37.3", "1.38": "1.38.0"},
         source={
             "url": "https://storage.googleapis.com/cri-o/artifacts/cri-o.{architecture}.v{version}.tar.gz",
             "member": "cri-o/bin/{file}",

@@ -43,6 +43,7 @@ class Listener(TypedDict):
 class Resolver(TypedDict):
     path: str  # of the file with the name servers for pods
     loopback: str  # its first server that pods cannot reach; empty if there is none
+    without_wildcards: str  # its text without the search domains that have each name; empty if it has none
 
 
 class CniConfiguration(TypedDict):
@@ -261,6 +262,7 @@ class DnsLookup(TypedDict):
 class Dns(TypedDict):
     servers: list[str]  # those that kubelet gives pods
     name_servers: list[str]  # those that it gives CoreDNS, for external names
+    wildcards: list[str]  # the search domains that it gives pods, and that have an address for each name
     name: str  # what was looked up
     host: DnsLookup | None  # None if the host has no route to the servers
     pods: DnsLookup | None  # the best result of a few pods; None without pods

@@ -89,6 +89,7 @@ DEFAULT_VERSIONS: Mapping[str, DefaultVersions] = {
     minor: DefaultVersions(_component_table.versions(minor)) for minor in _component_table.KUBERNETES
 }
 NEWEST = DEFAULT_VERSIONS[_component_table.KUBERNETES[-1]]
+DEFAULT = DEFAULT_VERSIONS[_component_table.DEFAULT_KUBERNETES]
 PACKAGES = tuple(NEWEST.packages)
 
 
@@ -139,6 +140,7 @@ IMAGES: Mapping[str, Image] = {
         digests={
             "0.9.0": "sha256:d9862115e7c7881280d3d75ca26bda8ffc0fc213315979575bf23ce9826205c0",
             "0.9.1": "sha256:9b0ba1926e1d3089673f45461c3c1416109dea33b3ba3434048defd380df329b",
+            "0.9.2": "sha256:4d9d1c00911c693b5c17f5306c76955822a9c4b822ae6e8d37ff6829b5eadbd1",
         },
     ),
     "local_path_provisioner": Image(

@@ -32,7 +32,7 @@ NAMESPACE = "growth"
 MASTERS = ("m1", "m2", "m3")
 WORKER = "w2"
 HISTORY = "/var/lib/quorate/history"
-KUBECTL = paths.cache().artifacts / "kubernetes" / versions.NEWEST["kubernetes"] / platform.architecture() / "kubectl"
+KUBECTL = paths.cache().artifacts / "kubernetes" / versions.CURRENT["kubernetes"] / platform.architecture() / "kubectl"
 
 Manifest = dict[str, Any]
 
@@ -167,7 +167,7 @@ def measure_secrets(lab: Lab, megabytes: int) -> Iterator[tuple[str, Cost]]:
 
 def measure_workloads(lab: Lab, count: int) -> Iterator[tuple[str, Cost]]:
     lab.fill_namespace(build_deployments(count))
-    yield "upgrade, preview", lab.run("upgrade", "--check", cluster_version=versions.NEWEST["kubernetes"])
+    yield "upgrade, preview", lab.run("upgrade", "--check", cluster_version=versions.CURRENT["kubernetes"])
     with PowerSupply([WORKER]):
         yield "reboot of a worker", lab.run("reboot", f"--limit={WORKER}", reboot_all=True)
     yield "rotate_ca", lab.run("rotate_ca", rotate_only="kubernetes")

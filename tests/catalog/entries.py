@@ -8,7 +8,7 @@ from typing import Any
 
 import yaml
 
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.manual.reader import blocks
 
 from . import sources
@@ -67,7 +67,7 @@ def _add_built_in(variables: dict[str, Any], entry: dict[str, Any], *, previous:
         if len(versions) < 2:
             raise ValueError(f"An upgrade needs two versions in {directory}, each as VERSION/any/FILE.")
     else:
-        versions = [entry["previous"], NEWEST[package]]
+        versions = [entry["previous"], CURRENT[package]]
         if previous:
             variables.setdefault("artifacts_accept_unpinned", []).append(package)
     variables["cluster_versions"][package] = versions[0] if previous else versions[-1]

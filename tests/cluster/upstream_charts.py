@@ -11,7 +11,7 @@ from typing import Any
 import yaml
 
 from lab import helm, paths
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.catalog.sources import locate_chart
 
 
@@ -19,7 +19,7 @@ def render_chart(name: str, entry: Mapping[str, Any], *, inventory: Path) -> lis
     """Return the objects of an entry of addons_extra, with its hooks and CRDs."""
     entry = locate_chart(entry)
     command = [str(helm.install(paths.cache())), "template", name, entry["chart"], "--include-crds"]
-    command.append(f"--kube-version={NEWEST['kubernetes']}")
+    command.append(f"--kube-version={CURRENT['kubernetes']}")
     flags = {"namespace": "--namespace", "repository": "--repo", "version": "--version"}
     command += [f"{flag}={entry[key]}" for key, flag in flags.items() if key in entry]
     command += [f"--values={path}" for path in (*entry.get("values_files", []), "-")]

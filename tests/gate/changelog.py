@@ -51,9 +51,14 @@ def _render_entry(entry: str) -> str:
     item = f"- {' '.join(text.split())}"
     if not table:
         return item
-    heading, *rows = (re.findall(r"- (.*)", f"- {row}") for row in table.split("* - ")[1:])
+    heading, *rows = (_split_cells(row) for row in table.split("* - ")[1:])
     lines = [f"  | {' | '.join(cells)} |" for cells in (heading, ["---"] * len(heading), *rows)]
     return "\n".join([item, "", *lines, ""])
+
+
+def _split_cells(row: str) -> list[str]:
+    """A cell may go on in the next lines."""
+    return [" ".join(cell.split()) for cell in re.split(r"\n\s*- ", row)]
 
 
 def _load(path: Path) -> dict[str, Any]:

@@ -10,11 +10,11 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
-from lab.versions import NEWEST, OLDEST, PREVIOUS
+from lab.versions import CURRENT, OLDEST, PREVIOUS
 
 ROOT = Path(__file__).resolve().parents[2]
 VERSION = r"\d+\.\d+\.\d+"
-RELEASES = {"newest": NEWEST, "previous": PREVIOUS, "oldest": OLDEST}
+RELEASES = {"newest": CURRENT, "previous": PREVIOUS, "oldest": OLDEST}
 MARKED = re.compile(
     rf"(?<![\d.]){VERSION}(?P<rest>[^\d\n]*# make docs: (?P<release>\w+) (?P<package>\w+))$", re.MULTILINE
 )
@@ -40,7 +40,7 @@ def with_newest_versions(path: Path, places: Mapping[str, str]) -> str:
     text = path.read_text(encoding="utf-8")
     for package, before in places.items():
         text, count = re.subn(
-            rf"({before}){VERSION}(-\w+)?", rf"\g<1>{NEWEST[package]}", text, count=1, flags=re.MULTILINE
+            rf"({before}){VERSION}(-\w+)?", rf"\g<1>{CURRENT[package]}", text, count=1, flags=re.MULTILINE
         )
         if not count:
             raise ValueError(f"{path} names no version of {package}: adapt FOR_USERS in {__file__}")

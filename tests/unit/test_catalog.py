@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.catalog import entries, sources
 
 GROUPS = entries.read_groups()
@@ -31,7 +31,7 @@ def test_selection_brings_what_it_needs():
 def test_upgrade_from_upstream_ends_at_the_pinned_file(monkeypatch):
     monkeypatch.delenv(sources.VARIABLE, raising=False)
     variables = build("ingress", previous=False)
-    assert variables["cluster_versions"] == {"gateway_api": NEWEST["gateway_api"]}
+    assert variables["cluster_versions"] == {"gateway_api": CURRENT["gateway_api"]}
     assert "artifacts_accept_unpinned" not in variables
 
 

@@ -22,7 +22,7 @@ import yaml
 
 from lab.inventory import SETTINGS as LAB_SETTINGS
 from lab.inventory import listing_of
-from lab.versions import NEWEST, OVERRIDES, PREVIOUS
+from lab.versions import CURRENT, OVERRIDES, PREVIOUS
 from tests.cluster.api import KubeconfigApi, TokenApi, connect
 from tests.cluster.etcd import all_voters, endpoint_status, member_roles
 from tests.cluster.hosts import changed_items, managed_state, run_command, run_parallel
@@ -607,15 +607,15 @@ def test_old_credentials_read_the_old_secret():
 
 def test_upgrade(probed, etcdctl):
     with edit_settings() as settings:
-        settings["cluster_version"] = NEWEST["kubernetes"]
+        settings["cluster_version"] = CURRENT["kubernetes"]
         assert settings["cluster_versions"].keys().isdisjoint({"containerd", "coredns", "etcd"})
     with probed("upgrade"):
         run("upgrade")
     kubelets = {node["status"]["nodeInfo"]["kubeletVersion"] for node in old_api().get("/api/v1/nodes")["items"]}
-    assert {*kubelets, old_api().get("/version")["gitVersion"]} == {f"v{NEWEST['kubernetes']}"}
-    assert {endpoint_status(etcdctl, name)["version"] for name in MASTERS} == {NEWEST["etcd"]}
+    assert {*kubelets, old_api().get("/version")["gitVersion"]} == {f"v{CURRENT['kubernetes']}"}
+    assert {endpoint_status(etcdctl, name)["version"] for name in MASTERS} == {CURRENT["etcd"]}
     coredns = old_api().get("/apis/apps/v1/namespaces/kube-system/deployments/coredns")
-    assert f":v{NEWEST['coredns']}" in coredns["spec"]["template"]["spec"]["containers"][0]["image"]
+    assert f":v{CURRENT['coredns']}" in coredns["spec"]["template"]["spec"]["containers"][0]["image"]
 
 
 def test_worker_returns_after_its_packages_are_removed(reader, hosts, probed):

@@ -26,7 +26,7 @@ from tests.cluster.wait import wait_until
 from tests.manual.reader import VARIABLES, Reader, blocks
 
 SCENARIO = Path(__file__).resolve().parents[1]
-OLD, NEW = versions.PREVIOUS["kubernetes"], versions.NEWEST["kubernetes"]
+OLD, NEW = versions.PREVIOUS["kubernetes"], versions.CURRENT["kubernetes"]
 NODES = ["m1", "w1"]
 ISOLATED = ["control", *NODES]
 CONTROL_PYTHON = "3.13"

@@ -19,7 +19,7 @@ import yaml
 
 from lab import helm, paths
 from lab import inventory as lab_inventory
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.cluster.guestbook import Guestbook, Writer
 from tests.cluster.hosts import run_command
 from tests.cluster.lab_command import run_lab_command
@@ -246,7 +246,7 @@ def test_address_moves_when_its_node_loses_power(reader, api, guestbook, report)
 
 def test_upgrade_drains_each_node(reader, api, guestbook, report):
     before = ready_pods(api, "k8s-app=traefik") | ready_pods(api, "app=guestbook")
-    reader.set(cluster_versions={"runc": NEWEST["runc"]})
+    reader.set(cluster_versions={"runc": CURRENT["runc"]})
     with assert_no_write_is_lost("upgrade", guestbook, report):
         reader.type(f"{PLAYBOOK}upgrade")
         wait_for_traefik(api)

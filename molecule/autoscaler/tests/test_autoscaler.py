@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools import _model
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.cluster.hetzner import TOKEN
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_unchanged
@@ -224,7 +224,7 @@ def test_site_updates_a_pool_that_shrinks_and_grows(reader, pool):
 def test_upgrade_loses_a_machine_and_waits_for_a_new_one(reader, pool, hetzner):
     """The cloud deletes the first node during its drain. The last ready pod is then on the second one."""
     before = pool.resize(2)
-    reader.set(cluster_version=NEWEST["kubernetes"])
+    reader.set(cluster_version=CURRENT["kubernetes"])
     deleted = []
 
     def delete_first_drained_machine():
@@ -244,7 +244,7 @@ def test_upgrade_loses_a_machine_and_waits_for_a_new_one(reader, pool, hetzner):
     assert {
         (node["status"]["nodeInfo"]["kubeletVersion"], node["spec"].get("unschedulable"))
         for node in pool.nodes().values()
-    } == {(f"v{NEWEST['kubernetes']}", None)}
+    } == {(f"v{CURRENT['kubernetes']}", None)}
 
 
 def test_pool_without_pods_shrinks_to_zero(reader, pool):

@@ -18,7 +18,7 @@ import pytest
 from lab import paths, platform
 from lab.cloud import Cloud
 from lab.podman import Lab
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.cluster.api import Api
 from tests.cluster.background import BackgroundThreads
 from tests.cluster.playbook import Run, assert_ok, run_playbook
@@ -177,7 +177,7 @@ def test_minor_upgrade(measure: Measure, inventory: Path, api: Api) -> None:
     with measure("upgrade") as client:
         run = assert_ok(run_playbook("upgrade", inventory=inventory))
     versions = {node["status"]["nodeInfo"]["kubeletVersion"] for node in api.get("/api/v1/nodes")["items"]}
-    assert versions == {f"v{NEWEST['kubernetes']}"}
+    assert versions == {f"v{CURRENT['kubernetes']}"}
     assert (client.down, client.failures) == (set(), [])
     assert read_section(run, WERE_DOWN) == read_section(run, ARE_DOWN) == set(), run.last_lines
 

@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from lab.versions import NEWEST, PREVIOUS
+from lab.versions import CURRENT, PREVIOUS
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import (
     EVENTS_CLIENT,
@@ -62,7 +62,7 @@ def test_member_that_has_lost_its_data_joins_again(play, hosts, eventsctl):
 
 
 @pytest.mark.release
-@pytest.mark.parametrize("version", [PREVIOUS["etcd"], NEWEST["etcd"]], ids=["downgrade", "upgrade"])
+@pytest.mark.parametrize("version", [PREVIOUS["etcd"], CURRENT["etcd"]], ids=["downgrade", "upgrade"])
 def test_other_version_keeps_the_events(play, variables, api, addresses, eventsctl, events_liveness, version):
     event = new_event(api)
     with assert_available(api, addresses, through="m1", servers=MASTERS, etcd=events_liveness):

@@ -33,7 +33,7 @@ from tests.manual.reader import Reader
 
 ARCHITECTURE = platform.architecture()
 # The lab has an older CNI plugin of flannel, which is published under the default version here.
-DEFAULTS = _component_table.versions(_component_table.KUBERNETES[-1])
+DEFAULTS = _component_table.versions(_component_table.DEFAULT_KUBERNETES)
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,7 @@ from lab import paths, platform
 from lab.cloud import Cloud
 from lab.inventory import SETTINGS
 from lab.podman import Lab
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.cluster.hosts import run_command
 from tests.cluster.inventory import link_inventory
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
@@ -239,14 +239,14 @@ def test_wrong_setting_stops_at_the_first_node(site):
 
 
 def test_upgrade_drains_one_node_after_the_other(site, workload_on):
-    site.variables["cluster_version"] = NEWEST["kubernetes"]
+    site.variables["cluster_version"] = CURRENT["kubernetes"]
     output = assert_ok(site.run("upgrade")).output
     steps = ["Drain web-1", "Release the revision to web-1", "Drain web-2", "Release the revision to web-2"]
     assert sorted(steps, key=output.index) == steps
     assert {
         (node["status"]["nodeInfo"]["kubeletVersion"], node["spec"].get("unschedulable"))
         for node in site.nodes().values()
-    } == {(f"v{NEWEST['kubernetes']}", None)}
+    } == {(f"v{CURRENT['kubernetes']}", None)}
     assert_pods_talk(workload_on("m1", "web-1", "web-2"))
 
 

@@ -17,7 +17,7 @@ from tests.manual.reader import read_playbook
 
 pytestmark = pytest.mark.long
 
-NEWER = versions.NEWEST["etcd"]
+NEWER = versions.CURRENT["etcd"]
 OLDER = versions.PREVIOUS["etcd"]
 
 

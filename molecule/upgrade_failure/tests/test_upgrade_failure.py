@@ -34,8 +34,8 @@ from tests.cluster.probe import is_leader_change
 from tests.cluster.wait import wait_until, wait_until_empty
 from tests.cluster.workload import NAMESPACE, Workload
 
-OLDER, OLD, NEW = [packages["kubernetes"] for packages in lab_versions.DEFAULT_VERSIONS.values()][-3:]
-OLD_ETCD, NEW_ETCD = lab_versions.PREVIOUS["etcd"], lab_versions.NEWEST["etcd"]
+OLDER, OLD, NEW = [packages["kubernetes"] for packages in lab_versions.DEFAULT_VERSIONS.values()][:3]
+OLD_ETCD, NEW_ETCD = lab_versions.PREVIOUS["etcd"], lab_versions.CURRENT["etcd"]
 API_SERVER = "kube-apiserver.service"
 MASTERS, WORKERS = ["m1", "m2", "m3"], ["w1", "w2", "w3"]
 

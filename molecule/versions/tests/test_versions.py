@@ -20,11 +20,11 @@ from tests.cluster.hosts import run_parallel, service_properties
 from tests.cluster.playbook import Run, assert_ok, assert_unchanged, run_playbook, smoke_test_results
 from tests.cluster.secrets import TEST_SECRET
 
-LATER = list(versions.DEFAULT_VERSIONS.values())[1:]
+*LATER, NEWEST = list(versions.DEFAULT_VERSIONS.values())[1:]
 NEXT = versions.next_kubernetes()
 ACCEPTED = f"kubernetes={versions.NEXT_MINOR}"
 TRIED = {"cluster_version": NEXT, "cluster_accept_unsupported": [ACCEPTED]}
-LAST = TRIED if NEXT else {"cluster_version": versions.NEWEST["kubernetes"]}
+LAST = TRIED if NEXT else {"cluster_version": NEWEST["kubernetes"]}
 SECRETS = "/api/v1/namespaces/default/secrets"
 ENCODED = base64.b64encode(TEST_SECRET.encode()).decode()
 
@@ -80,7 +80,7 @@ def upgrade(
             run = assert_ok(run_playbook("upgrade", extra(settings), inventory=inventory))
         result = probe.result
         report(
-            f"to {settings['cluster_version']}: {result.reads} reads, {len(result.acknowledged_writes)} writes, "
+            f"{' '.join(map(str, settings.values()))}: {result.reads} reads, {len(result.acknowledged_writes)} writes, "
             f"{len(result.retried)} repeated, longest gap between two writes {result.longest_gap:.2f} s"
         )
         return run
@@ -105,6 +105,19 @@ def test_upgrade_to_a_supported_version(
     assert "not supported" not in run.flat_output
 
 
+def test_newest_version_after_a_trial_and_its_rollback(
+    upgrade: Callable[[Mapping[str, object]], Run], running: Callable[[], dict[str, set[str]]]
+) -> None:
+    before = running()
+    [former] = before["kubernetes"]
+    in_trial = {**before, "kubernetes": {former, NEWEST["kubernetes"]}}
+    for request, wanted in ((NEWEST["kubernetes"], in_trial), ("rollback", before), (NEWEST["kubernetes"], in_trial)):
+        upgrade({"cluster_version": former, "upgrade_trial": request})
+        assert running() == wanted
+    upgrade({"cluster_version": NEWEST["kubernetes"], "upgrade_trial": "complete"})
+    assert running() == expected(NEWEST)
+
+
 @needs_next
 def test_next_version_is_refused_without_the_setting(inventory: Path, hosts: Mapping[str, Host]) -> None:
     before = run_parallel(lambda name: service_properties(hosts[name]), hosts)
@@ -119,7 +132,7 @@ def test_next_version_runs_with_the_setting(
     inventory: Path, upgrade: Callable[[Mapping[str, object]], Run], running: Callable[[], dict[str, set[str]]]
 ) -> None:
     run = upgrade(TRIED)
-    assert running() == expected({**versions.NEWEST, "kubernetes": NEXT})
+    assert running() == expected({**NEWEST, "kubernetes": NEXT})
     assert f"Kubernetes {NEXT} is not supported" in run.flat_output
     status = assert_ok(run_playbook("status", extra(TRIED), inventory=inventory))
     assert f"kubernetes {NEXT} is not supported by this collection (on m1, m2, m3, w1)" in status.flat_output

@@ -12,7 +12,7 @@ import json
 
 import pytest
 
-from lab.versions import NEWEST, PREVIOUS
+from lab.versions import CURRENT, PREVIOUS
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import liveness_checks
 from tests.cluster.hosts import run_parallel, start_times
@@ -24,7 +24,7 @@ from tests.cluster.window import WINDOW_ENDED, write_window
 
 MASTERS = ["m1", "m2", "m3"]
 STAYING = [*MASTERS, "w1", "w3"]
-OLD, NEW = (f"v{versions['kubernetes']}" for versions in (PREVIOUS, NEWEST))
+OLD, NEW = (f"v{versions['kubernetes']}" for versions in (PREVIOUS, CURRENT))
 
 pytestmark = pytest.mark.usefixtures("watcher", "members")
 

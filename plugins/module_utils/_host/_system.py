@@ -23,7 +23,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
 from .. import _fapolicyd
-from . import _files, _host, _network, _temporary_listeners, _units
+from . import _files, _host, _network, _search_domains, _temporary_listeners, _units
 
 if TYPE_CHECKING:
     from .._host_observation import CniConfiguration, DirectoryAccess, Listener, Resolver, System
@@ -178,13 +178,22 @@ def find_resolver(
     if loopback:
         for path in paths:
             if servers[path] and not _find_loopback_address(servers[path]):
-                return {"path": path, "loopback": ""}
-    return {"path": paths[0], "loopback": loopback}
+                return _describe_resolver(path, loopback="")
+    return _describe_resolver(paths[0], loopback=loopback)
+
+
+def _describe_resolver(path: str, *, loopback: str) -> Resolver:
+    return {"path": path, "loopback": loopback, "without_wildcards": _search_domains.build_pod_file(_read_text(path))}
 
 
 def read_name_servers(path: str) -> list[str]:
     """Return the name servers of a file in the format of resolv.conf."""
-    return re.findall(r"(?m)^\s*nameserver\s+(\S+)", _read_text(path))
+    return _search_domains.list_servers(_read_text(path))
+
+
+def find_wildcard_domains(path: str) -> list[str]:
+    """Return the search domains of a resolv.conf that have an address for every name."""
+    return _search_domains.find_wildcards(_read_text(path)) or []
 
 
 def _find_loopback_address(addresses: Iterable[str]) -> str:

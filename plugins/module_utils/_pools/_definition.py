@@ -34,6 +34,7 @@ class SystemSettings(TypedDict):
 
 
 class _OptionalContent(TypedDict, total=False):
+    drops_wildcard_search: bool
     trusted_cas: dict[str, str]
 
 
@@ -54,6 +55,7 @@ class DefinitionContent(_OptionalContent):
         programs: the options of the module artifacts, by architecture.
         components: the options of each component, with placeholders for the machine's name, address and resolver.
         trusted_cas: the CAs for the trust store of the operating system, by file name; only if there are any.
+        drops_wildcard_search: see workers_drop_wildcard_search; only if it is true.
     """
 
     network: str

@@ -24,7 +24,7 @@ from .._artifacts import _apply as _artifacts_apply
 from .._artifacts import _observe as _artifacts_observe
 from .._components import _apply, _observe, _outdated_pods
 from .._components import _model as _components_model
-from .._host import _files, _host, _http, _network, _platform, _system, _units
+from .._host import _files, _host, _http, _network, _platform, _search_domains, _system, _units
 from .._packages import _locks
 from .._reset import _host_reset, _reset_plan
 from . import _credentials, _model, _request
@@ -177,12 +177,21 @@ def refuse_other_ca(definition: Definition, *, server: str) -> None:
         )
 
 
+def _prepare_resolver(definition: Definition) -> str:
+    """Return the path of the resolv.conf for pods."""
+    resolver = _system.find_resolver()
+    if not (definition.get("drops_wildcard_search") and resolver["without_wildcards"]):
+        return resolver["path"]
+    write_if_changed(_search_domains.POD_FILE, resolver["without_wildcards"].encode())
+    return _search_domains.POD_FILE
+
+
 def start_components(definition: Definition, claim: _request.NodeClaim) -> None:
     """Start or restart what differs, and remove what the definition no longer has."""
     for path, text in definition["trust"].items():
         write_if_changed(path, text.encode())
     wanted = build_components(
-        definition, name=claim.name, address=claim.address, resolver=_system.find_resolver()["path"]
+        definition, name=claim.name, address=claim.address, resolver=_prepare_resolver(definition)
     )
     names = {component.name for component in wanted}
     former = [

@@ -361,11 +361,21 @@ class SmokeTest:
         # Errors sort last, so a failing server wins over a working one on the same node.
         server_errors = {node: errors[node, ip] for node, ip in sorted(direct, key=lambda key: errors[key])}
         findings = _network_findings.judge_dns(clients=client_errors, servers=server_errors)
+        findings = findings or _network_findings.judge_search_domains(self._find_wildcard_nodes())
         return CheckOutcome(
             self._nodes,
             f"from {format_count(len(self._nodes), 'node')} with TCP and UDP, and at {format_count(len(direct), 'server')}",
             findings,
         )
+
+    def _find_wildcard_nodes(self) -> list[str]:
+        """Return the nodes whose pods get an address for a name that does not exist."""
+        zone = _objects.build_search_zone(namespace=self._settings.namespace, domain=self._settings.domain)
+        queries = {
+            node: _dns.DnsQuery(ip, _objects.PORT, f"smoke-test.{zone}", tcp=False, expected="", record=_dns.A)
+            for node, ip in self._read_client_addresses().items()
+        }
+        return [node for node, error in _send_in_parallel(queries, self._ask).items() if _dns.has_other_answer(error)]
 
     def _read_client_addresses(self) -> dict[str, str]:
         """Return the address of the client of each node."""

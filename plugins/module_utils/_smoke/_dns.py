@@ -68,6 +68,7 @@ class DnsQuery:
         tcp: whether to use TCP instead of UDP.
         expected: the address, or how the text begins; None if any answer will do.
         record: type of the record.
+        timeout: seconds to wait for the answer, if not TIMEOUT_SECONDS.
     """
 
     address: str
@@ -76,6 +77,7 @@ class DnsQuery:
     tcp: bool
     expected: str | None
     record: int = TXT
+    timeout: float = 0
 
 
 def check_query(query: DnsQuery) -> str:
@@ -101,7 +103,12 @@ def check_query(query: DnsQuery) -> str:
 
 def has_answered(error: str) -> bool:
     """Return whether a result of L(check_query) comes from the server, and not from the way to it."""
-    return error in RESPONSE_CODES.values() or error.startswith(("DNS error", "the answer"))
+    return error in RESPONSE_CODES.values() or error.startswith("DNS error") or has_other_answer(error)
+
+
+def has_other_answer(error: str) -> bool:
+    """Return whether a result of L(check_query) says that the name exists, with another value."""
+    return error.startswith("the answer")
 
 
 def _encode_query(query: DnsQuery) -> bytes:
@@ -116,7 +123,7 @@ def _exchange(query: DnsQuery, request: bytes) -> bytes:
     family = socket.AF_INET6 if ":" in query.address else socket.AF_INET
     socket_type = socket.SOCK_STREAM if query.tcp else socket.SOCK_DGRAM
     with socket.socket(family, socket_type) as connection:
-        connection.settimeout(TIMEOUT_SECONDS)
+        connection.settimeout(query.timeout or TIMEOUT_SECONDS)
         connection.connect((query.address, query.port))
         if not query.tcp:
             connection.send(request)

@@ -178,6 +178,13 @@ def judge_service_from_host(master: str, error: str) -> list[Finding]:
     return [Finding(ERROR, what, cause, (master,))]
 
 
+def judge_search_domains(nodes: Iterable[str]) -> list[Finding]:
+    """Return the finding for the nodes whose pods get an address for any name."""
+    what = "its pods get a wrong address for external names, because a search domain of the host has a wildcard record"
+    remedy = "Set workers_drop_wildcard_search: true, and run site. See docs/network.md#search-domains-with-a-wildcard."
+    return merge_findings([Finding(ERROR, what, remedy, (node,)) for node in nodes])
+
+
 def judge_dns(*, clients: Mapping[str, Mapping[str, str]], servers: Mapping[str, str]) -> list[Finding]:
     """Return the findings for look-ups.
 

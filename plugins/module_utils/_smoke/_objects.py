@@ -96,7 +96,7 @@ def build_server_corefile(answer: str) -> str:
 """
 
 
-def build_client_corefile(answer: str, *, targets: Mapping[str, str], domain: str) -> str:
+def build_client_corefile(answer: str, *, targets: Mapping[str, str], domain: str, namespace: str) -> str:
     """Return the configuration of a pod that also forwards to targets, given as ADDRESS:PORT, and to the DNS server
     that its kubelet has set.
     """
@@ -107,7 +107,15 @@ def build_client_corefile(answer: str, *, targets: Mapping[str, str], domain: st
         f"{zone}:{PORT} {{\n    forward . {upstream} {{\n        expire 1ns\n        max_fails 0\n    }}\n}}\n"
         for zone, upstream in upstreams.items()
     ]
+    # For this zone the pod tries each of its search domains, as the resolver of an application does.
+    zone = build_search_zone(namespace=namespace, domain=domain)
+    blocks.append(f"{zone}:{PORT} {{\n    autopath /etc/resolv.conf\n    forward . /etc/resolv.conf\n}}\n")
     return build_server_corefile(answer) + "".join(blocks)
+
+
+def build_search_zone(*, namespace: str, domain: str) -> str:
+    """Return the zone in which a client looks up NAME.invalid, which exists nowhere. It ends with the first search domain."""
+    return f"invalid.{namespace}.svc.{domain}"
 
 
 def build_node_affinity(names: Iterable[str]) -> KubernetesObject:
@@ -183,7 +191,7 @@ class SmokeTestObjects:
 
     def build_client(self, node: str, *, targets: Mapping[str, str], domain: str) -> KubernetesObject:
         name = build_pod_name(CLIENT, node)
-        corefile = build_client_corefile(name, targets=targets, domain=domain)
+        corefile = build_client_corefile(name, targets=targets, domain=domain, namespace=self.namespace)
         return self._build_pod(name, role=CLIENT, corefile=corefile, spec={"nodeName": node}, requests={})
 
     def build_scheduler_pod(

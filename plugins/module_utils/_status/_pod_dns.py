@@ -53,6 +53,7 @@ def observe(*, expected: str) -> Dns | None:
     return {
         "servers": servers,
         "name_servers": _system.read_name_servers(resolver)[:MAX_SERVERS] if resolver else [],
+        "wildcards": _system.find_wildcard_domains(resolver) if resolver else [],
         "name": name,
         "host": host_lookup if host_has_route else None,
         "pods": best_pod_lookup,

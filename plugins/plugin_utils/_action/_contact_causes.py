@@ -198,10 +198,12 @@ def _explain_missing_python(_match: Match, login: Login) -> ContactFailure:
     )
 
 
-def _explain_old_python(_match: Match, login: Login) -> ContactFailure:
+def _explain_old_python(match: Match, login: Login) -> ContactFailure:
+    needed = match["version"] or "3.9"
     return ContactFailure(
         "its Python is too old",
-        "Install Python 3.9 or later, and name it in ansible_python_interpreter. This lists the installed versions",
+        f"Install Python {needed} or later, such as python3.12 with dnf on RHEL 9, and name it in ansible_python_interpreter. "
+        "This lists the installed versions",
         login.format_command("ls /usr/bin/python3*"),
     )
 
@@ -235,7 +237,7 @@ EXPLANATIONS: Sequence[tuple[str, Explanation]] = (
     (r"sudo: sorry, you must have a tty", _explain_required_terminal),
     (r"\bpython[\d.]*: ((command )?not found|No such file or directory)", _explain_missing_python),
     (
-        r"(Ansible|ansible-core) requires (a minimum of )?Python|future feature annotations is not defined",
+        r"(Ansible|ansible-core) requires (a minimum of )?Python(?: version)?(?: (?P<version>3\.\d{1,2}))?|future feature annotations is not defined",
         _explain_old_python,
     ),
 )

@@ -15,7 +15,7 @@ cluster_version: 1.37.4
 # docs/reference/versions.md lists the packages. Quote the versions.
 cluster_versions: {}
 
-# Minor versions to try although they are not supported, such as kubernetes=1.38 or etcd=3.8. Only the next minor version is accepted.
+# Minor versions to try although they are not supported, such as kubernetes=1.39 or etcd=3.8. Only the next minor version is accepted.
 cluster_accept_unsupported: []
 
 # Networks of pods and Services. They must not overlap with each other or with the addresses of the hosts.

@@ -29,7 +29,7 @@ argument_specs:
         default: {}
       cluster_accept_unsupported:
         description:
-          - Minor versions to try although they are not supported, such as C(kubernetes=1.38) or C(etcd=3.8). Each run then prints a warning.
+          - Minor versions to try although they are not supported, such as C(kubernetes=1.39) or C(etcd=3.8). Each run then prints a warning.
           - Only the next minor version is accepted. See docs/upgrades.md#try-the-next-minor-version.
         type: list
         elements: str

@@ -33,6 +33,8 @@ BLOCK_BYTES = 64 * 1024
 BLOCK_OVERHEAD_BYTES = 16
 # By default, rclone tries a storage that is down for many minutes.
 LIMITS = ("--contimeout=10s", "--timeout=60s", "--retries=2", "--low-level-retries=2")
+ALGORITHMS_VARIABLE = "RCLONE_CONFIG_QUORATE_HOST_KEY_ALGORITHMS"
+HOST_KEY_ALGORITHMS = ("ssh-ed25519", "ecdsa-sha2-nistp256", "rsa-sha2-512 rsa-sha2-256")
 EXIT_DIRECTORY_NOT_FOUND = 3
 # For the textfile collector of node_exporter. The directory exists only on a host with metrics.
 METRICS_FILE = "/var/lib/quorate/metrics/etcd-upload.prom"
@@ -81,13 +83,30 @@ def list_uploads(config: dict[str, Any]) -> dict[str, int]:
     return {name: int(size) for size, name in entries}
 
 
+def try_host_keys(config: dict[str, Any]) -> tuple[dict[str, Any], dict[str, int]]:
+    """Return the configuration with which an SFTP server shows a key that this host knows, and the uploads.
+
+    Unlike ssh, rclone asks for a type of key without a look at the known hosts. It still compares each key with them.
+    """
+    try:
+        return config, list_uploads(config)
+    except UploadError as error:
+        if "key mismatch" not in str(error) or ALGORITHMS_VARIABLE in config["environment"]:
+            raise
+        for algorithms in HOST_KEY_ALGORITHMS:
+            with_type = {**config, "environment": {**config["environment"], ALGORITHMS_VARIABLE: algorithms}}
+            with contextlib.suppress(UploadError):
+                return with_type, list_uploads(with_type)
+        raise
+
+
 def connect(config: dict[str, Any]) -> tuple[dict[str, Any], dict[str, int]]:
     """Return the configuration that reaches the storage, and the uploads there.
 
     The proxy comes second, because it is that for images, and its exceptions need not name a storage nearby.
     """
     try:
-        return config, list_uploads(config)
+        return try_host_keys(config)
     except UploadError as error:
         if not config.get("proxy"):
             raise

@@ -7,6 +7,9 @@ workers_kube_proxy_flags: {}
 workers_kubelet_config: {}
 workers_kube_proxy_config: {}
 
+# Whether pods do not get a search domain of their host that has a wildcard record. Older and adopted clusters have false.
+workers_drop_wildcard_search: "{{ cluster_topology.scale.drop_wildcard_search }}"
+
 # Whether kubelet reserves memory and CPU for the system, based on the size and roles of its host. Older and adopted clusters have false.
 workers_reserve_resources: "{{ cluster_topology.scale.node_protection }}"
 

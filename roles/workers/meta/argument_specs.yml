@@ -36,6 +36,11 @@ argument_specs:
           - C(KubeProxyConfiguration), merged over that of the collection.
         type: dict
         default: {}
+      workers_drop_wildcard_search:
+        description:
+          - Whether pods do not get a search domain of their host that has a wildcard record. See docs/network.md#search-domains-with-a-wildcard.
+          - By default V(true) in a new cluster, and V(false) in an adopted one. See docs/update.md#defaults-that-only-new-clusters-get.
+        type: bool
       workers_reserve_resources:
         description:
           - Whether kubelet reserves memory, CPU and process IDs for the system, by the size and roles of its host.

@@ -20,7 +20,7 @@ from lab.conformance.build import Build
 from lab.kubeadm import cluster, software
 from lab.official import DIGESTS
 from lab.process import LabError
-from lab.versions import NEWEST, PREVIOUS, minor
+from lab.versions import CURRENT, PREVIOUS, minor
 from tests.cluster.playbook import environment, playbook_command
 from tests.cluster.registry import Registry
 from tests.cluster.upstream import IMAGES, Upstream
@@ -30,7 +30,7 @@ from . import line, stand_in
 
 _MINOR, _, _PATCH = PREVIOUS["kubernetes"].rpartition(".")
 # The version of Kubernetes after each row.
-ROWS = {"build": f"{_MINOR}.{int(_PATCH) - 1}", "patch": PREVIOUS["kubernetes"], "minor": NEWEST["kubernetes"]}
+ROWS = {"build": f"{_MINOR}.{int(_PATCH) - 1}", "patch": PREVIOUS["kubernetes"], "minor": CURRENT["kubernetes"]}
 # The lab builds one patch release of each minor version, so the first row links the sources of the second.
 SOURCES = {**ROWS, "build": ROWS["patch"]}
 KUBECONFIG = "admin.kubeconfig"
@@ -105,7 +105,7 @@ def _publish_releases(folder: Path, server: Upstream, images: Registry) -> Mappi
         server.publish(programs, versions=versions, architecture=architecture, compression=6)
         server.describe_flannel_releases(versions)
 
-    version = NEWEST["kube_network_policies"]
+    version = CURRENT["kube_network_policies"]
     name = f"networking/kube-network-policies:v{version}"
     image = Image(f"{IMAGES}/{name}", "bin/netpol", architecture=architecture)
     (folder / "netpol.tar").write_bytes(

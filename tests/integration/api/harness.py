@@ -30,13 +30,13 @@ from ansible_collections.quorate.kubernetes.lab import paths as lab_paths
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _authority
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests import certificates
 from tests.cluster.api import Api
 from tests.integration.module_process import run_module
 
 ROOT = Path(__file__).resolve().parents[3]
-VERSIONS = NEWEST
+VERSIONS = CURRENT
 PROGRAMS = (
     ("etcd", "etcd"),
     ("kubernetes", "kube-apiserver"),

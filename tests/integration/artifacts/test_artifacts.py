@@ -29,7 +29,7 @@ from tests.self_signed import write_certificate
 
 ROOT = Path(__file__).resolve().parents[3]
 PACKAGES = _component_table.build_artifact_table()
-VERSIONS = _component_table.versions(_component_table.KUBERNETES[-1])
+VERSIONS = _component_table.versions(_component_table.DEFAULT_KUBERNETES)
 KUBERNETES, ETCD, RUNC, FLANNEL = (VERSIONS[name] for name in ("kubernetes", "etcd", "runc", "flannel"))
 CNI_PLUGINS, FLANNEL_CNI = VERSIONS["cni_plugins"], VERSIONS["flannel_cni"]
 # Observation of a new arm64 host

@@ -177,7 +177,7 @@ def test_from_upstream_to_an_empty_control_node(servers, wheels, tmp_path):
 
 
 def test_mirror_pool_registry_and_a_further_version(servers, wheels, tmp_path):
-    previous = {**_component_table.versions(_component_table.KUBERNETES[-2]), **UNPINNED}
+    previous = {**_component_table.versions("1.36"), **UNPINNED}
     for package, about in _component_table.build_artifact_table().items():
         for version in dict.fromkeys([VERSIONS.get(package), previous.get(package)]):
             for name in [

@@ -27,7 +27,7 @@ from tests.gate import digests, downloads
 ROOT = Path(__file__).resolve().parents[3]
 RELEASES = [_component_table.versions(minor) for minor in _component_table.KUBERNETES]
 OLDEST = RELEASES[0]
-NEWEST = RELEASES[-1]
+CURRENT = RELEASES[-1]
 FURTHER_SERVERS = (
     "download.docker.com",
     "ghcr.io",
@@ -115,7 +115,7 @@ class Servers(Upstream):
         for url, artifacts in self.downloads.items():
             members = {artifact.member: artifact.key.encode() for artifact in artifacts if artifact.member}
             self.put(url, archive(members) if members else url.encode())
-        self.describe_flannel_releases(NEWEST)
+        self.describe_flannel_releases(CURRENT)
 
     def put(self, url, content):
         """Publish a file behind a redirect, with its checksum."""
@@ -127,7 +127,7 @@ class Servers(Upstream):
             line = f"{sha256(content)}  {posixpath.basename(url)}\n"
             self.files[key] = line.encode() + self.files.get(key, b"")
 
-    def find_url(self, package, architecture, versions=NEWEST):
+    def find_url(self, package, architecture, versions=CURRENT):
         prefix = f"{package}/{versions[package]}/{architecture}/"
         return min(url for url, files in self.downloads.items() if any(file.key.startswith(prefix) for file in files))
 
@@ -143,7 +143,7 @@ class Servers(Upstream):
 
 def split_image(package, version=None):
     """The repository and the tag."""
-    reference = _version.IMAGES[package].tagged.format(version=version or NEWEST[package])
+    reference = _version.IMAGES[package].tagged.format(version=version or CURRENT[package])
     return reference.partition("/")[2].split(":")
 
 
@@ -175,7 +175,7 @@ def publish_image(images, monkeypatch):
     """Push the image of a package, and give the collection its digest."""
 
     def publish(package, version=None, **options):
-        version = version or NEWEST[package]
+        version = version or CURRENT[package]
         digest = images.push(*split_image(package, version), **options)
         monkeypatch.setitem(_version.IMAGES[package].digests, version, digest)
         return digest
@@ -195,7 +195,7 @@ def test_all_defaults_are_checked(servers, images, publish_image, tmp_path, monk
             publish_image(package, version)
             published.add("/v2/{}/manifests/{}".format(*split_image(package, version)))
 
-    version = NEWEST["kube_network_policies"]
+    version = CURRENT["kube_network_policies"]
     digest = images.push(POLICIES, f"v{version}").removeprefix("sha256:")
     for architecture in _plan.ARCHITECTURES:
         servers.digests[f"kube_network_policies/{version}/{architecture}/v{version}"] = digest
@@ -283,7 +283,7 @@ def test_all_faults_of_images_are_listed_at_the_end(servers, images, publish_ima
     assert controller.endswith(f"{deleted} is missing in the registry.")
     assert speaker.endswith(f"has the digest {moved}, but the collection expects {expected}.")
     assert pause.endswith("lists no image for linux/arm64.")
-    assert traefik.endswith(f"v{NEWEST['traefik']} is missing in the registry.")
+    assert traefik.endswith(f"v{CURRENT['traefik']} is missing in the registry.")
 
 
 def test_server_without_an_answer_is_not_asked_for_all_its_files(servers):

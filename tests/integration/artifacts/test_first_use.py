@@ -16,7 +16,7 @@ from tests import web_server
 from tests.cluster import registry
 from tests.cluster.upstream import GITHUB, GITHUB_API, Upstream, archive, sha256
 
-VERSIONS = _component_table.versions(_component_table.KUBERNETES[-1])
+VERSIONS = _component_table.versions(_component_table.DEFAULT_KUBERNETES)
 PACKAGES = {name: _component_table.build_artifact_table()[name] for name in ("flannel", "flannel_cni")}
 DIGESTS = [sha256(b"flanneld"), sha256(b"flannel")]
 

@@ -28,7 +28,7 @@ from tests.gate import digests
 from tests.manual.reader import blocks, read_playbook
 
 ROOT = Path(__file__).resolve().parents[3]
-MINOR = _component_table.KUBERNETES[-1]
+MINOR = _component_table.DEFAULT_KUBERNETES
 DEFAULTS = _component_table.versions(MINOR)
 # The collection has no checksums of these.
 NEW = {

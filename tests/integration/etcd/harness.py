@@ -25,12 +25,12 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import ExtendedKeyUsageOID
 
 from ansible_collections.quorate.kubernetes.lab import paths as lab_paths
-from lab.versions import NEWEST, PREVIOUS
+from lab.versions import CURRENT, PREVIOUS
 from tests import certificates
 from tests.cluster.api import Api
 from tests.integration.module_process import run_module
 
-NEWER, OLDER = NEWEST["etcd"], PREVIOUS["etcd"]
+NEWER, OLDER = CURRENT["etcd"], PREVIOUS["etcd"]
 # As TimeoutStopSec in the unit of etcd.
 STOP_SECONDS = 30
 

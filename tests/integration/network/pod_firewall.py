@@ -23,9 +23,12 @@ def render_template(name, variables):
     return environment.from_string(text).render(variables) + "\n"
 
 
-def render(name, *, peers=(), metadata=(), sandbox=()):
+def render(name, *, peers=(), announced=(), metadata=(), sandbox=()):
     variables = {
-        "cluster_topology": {"network": {"pods": POD_NETWORKS}, "sandbox": {"lines": sandbox}},
+        "cluster_topology": {
+            "network": {"pods": POD_NETWORKS, "tunnel_addresses": list(announced)},
+            "sandbox": {"lines": sandbox},
+        },
         "__node_kinds": ["vxlan_filter", "metadata_filter"] if metadata else ["vxlan_filter"],
         "flannel_peer_networks": peers,
         "node_metadata_addresses": metadata,

@@ -112,6 +112,18 @@ def test_peer_networks_are_accepted_but_not_from_pods(cluster):
         assert find_open_ways(*cluster) == {"stranger", "stranger with IPv6"}
 
 
+def test_announced_address_is_open_only_for_nodes(cluster):
+    switch, first, second = cluster
+    announced = [second.address, SECOND_ADDRESS]
+    [link] = json.loads(second.run(f"ip -json link show flannel.{VNI}"))
+    inner = {"source": str(first.subnet()[77]), "pod": second.pods["web"][0], "tunnel_mac": link["address"]}
+    senders = {"node": (first, ""), "pod": (first, IN_POD), "stranger": (switch, "")}
+    with run_unit(first, announced=announced), run_unit(second, announced=announced), receiving(second) as texts:
+        for name, (sender, how) in senders.items():
+            send(sender, how, vxlan.build_packet(name, vni=VNI, **inner), SECOND_ADDRESS, PORT)
+    assert texts == {"node"}
+
+
 def test_pods_may_use_the_port_among_themselves(cluster):
     switch, first, second = cluster
     pod, pod_ipv6 = second.pods["web"]

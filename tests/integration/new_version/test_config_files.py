@@ -9,7 +9,7 @@ import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._merge import merge
 from lab import paths, platform
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.config_files import ACCEPTED, REFUSED
 from tests.new_version import rendering
 from tests.new_version.trial import Trial
@@ -17,7 +17,7 @@ from tests.new_version.trial import Trial
 pytestmark = pytest.mark.long
 
 BINARIES = {
-    name: paths.cache().artifact(package=name, version=NEWEST[name], architecture=platform.architecture())
+    name: paths.cache().artifact(package=name, version=CURRENT[name], architecture=platform.architecture())
     for name in ("kubernetes", "etcd")
 }
 SETTINGS = "/etc/kubernetes/kube-apiserver"
@@ -25,7 +25,9 @@ SETTINGS = "/etc/kubernetes/kube-apiserver"
 
 @pytest.fixture(scope="module")
 def rendered(tmp_path_factory):
-    return rendering.render(tmp_path_factory.mktemp("rendering"), kubernetes=NEWEST["kubernetes"], etcd=NEWEST["etcd"])
+    return rendering.render(
+        tmp_path_factory.mktemp("rendering"), kubernetes=CURRENT["kubernetes"], etcd=CURRENT["etcd"]
+    )
 
 
 def write(files, file, config):

@@ -20,12 +20,12 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upst
     _validation,
 )
 from lab import paths, platform
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.new_version import schemas, trial
 
 pytestmark = pytest.mark.long
 
-VERSION = NEWEST["kubernetes"]
+VERSION = CURRENT["kubernetes"]
 BINARIES = paths.cache().artifact(package="kubernetes", version=VERSION, architecture=platform.architecture())
 VALUES = (True, "False", "no", "n", 1, -1, 2.0, 0.5, 2**31, "7", "0x1", "1Gi", "a<1", ["a"], [1], {"a": "1"}, {"a": 1})
 HEADERS = {

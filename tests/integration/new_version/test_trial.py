@@ -7,14 +7,14 @@ import dataclasses
 import pytest
 
 from lab import paths, platform
-from lab.versions import NEWEST
+from lab.versions import CURRENT
 from tests.new_version import rendering
 from tests.new_version.trial import Trial
 
 pytestmark = pytest.mark.long
 
 BINARIES = {
-    name: paths.cache().artifact(package=name, version=NEWEST[name], architecture=platform.architecture())
+    name: paths.cache().artifact(package=name, version=CURRENT[name], architecture=platform.architecture())
     for name in ("kubernetes", "etcd")
 }
 UNITS, SETTINGS = "/etc/systemd/system", "/etc/kubernetes"
@@ -22,7 +22,9 @@ UNITS, SETTINGS = "/etc/systemd/system", "/etc/kubernetes"
 
 @pytest.fixture(scope="module")
 def rendered(tmp_path_factory):
-    return rendering.render(tmp_path_factory.mktemp("rendering"), kubernetes=NEWEST["kubernetes"], etcd=NEWEST["etcd"])
+    return rendering.render(
+        tmp_path_factory.mktemp("rendering"), kubernetes=CURRENT["kubernetes"], etcd=CURRENT["etcd"]
+    )
 
 
 def edited(host, path, old, new):

@@ -17,20 +17,33 @@ from ansible_collections.quorate.kubernetes.lab import paths, platform
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _cluster, _dns, _objects, _web
 
-SERVER, CLIENT, DNS, NOBODY = (f"127.77.0.{number}" for number in (1, 2, 3, 4))
+SERVER, CLIENT, DNS, NOBODY, AT_HOME = (f"127.77.0.{number}" for number in (1, 2, 3, 4, 5))
+# The search domain that a client has from its host.
+SEARCH = {AT_HOME: "home.test"}
 CLUSTER_DNS = """cluster.local:1053 {
     hosts {
         10.96.0.70 web.shop.svc.cluster.local
     }
 }
-"""
+.:1053 {
+    template IN A home.test {
+        answer "{{ .Name }} 0 IN A 192.0.2.1"
+    }
+    template ANY ANY {
+        rcode NXDOMAIN
+    }
+}
+""" + "".join(
+    f"invalid.{zone}cluster.local:1053 {{\n    template ANY ANY {{\n        rcode NXDOMAIN\n    }}\n}}\n"
+    for zone in ("shop.svc.", "svc.", "")
+)
 
 
 def unpack(folder: Path) -> Path:
     archive = (
         paths.cache().artifacts
         / "coredns"
-        / _version.NEWEST.packages["coredns"]
+        / _version.DEFAULT.packages["coredns"]
         / platform.architecture()
         / "coredns.tar"
     )
@@ -48,6 +61,9 @@ def pod(program: Path, corefile: str, address: str) -> Iterator[None]:
     """Run CoreDNS on one address, where a pod would have a network of its own."""
     corefile = re.sub(r"(?m)^\S+ {$", rf"\g<0>\n    bind {address}", corefile).replace("health :", f"health {address}:")
     path = program.with_name(address)
+    search = path.with_name(f"{address}.conf")
+    search.write_text(f"search shop.svc.cluster.local svc.cluster.local cluster.local {SEARCH.get(address, '')}\n")
+    corefile = corefile.replace("autopath /etc/resolv.conf", f"autopath {search}")
     path.write_text(corefile.replace("/etc/resolv.conf", f"{DNS}:1053"), encoding="utf-8")
     with subprocess.Popen([program, "-conf", path], stdout=subprocess.PIPE, text=True) as process:
         try:
@@ -65,12 +81,16 @@ def pod(program: Path, corefile: str, address: str) -> Iterator[None]:
 def _pods(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     program = unpack(tmp_path_factory.mktemp("coredns"))
     client = _objects.build_client_corefile(
-        "client-a", targets={"server-a": f"{SERVER}:1053", "dead": f"{NOBODY}:1053"}, domain="cluster.local"
+        "client-a",
+        targets={"server-a": f"{SERVER}:1053", "dead": f"{NOBODY}:1053"},
+        domain="cluster.local",
+        namespace="shop",
     )
     with contextlib.ExitStack() as stack:
         for corefile, address in (
             (_objects.build_server_corefile("server-a"), SERVER),
             (client, CLIENT),
+            (client, AT_HOME),
             (CLUSTER_DNS, DNS),
         ):
             stack.enter_context(pod(program, corefile, address))
@@ -86,6 +106,10 @@ def test_queries(monkeypatch: pytest.MonkeyPatch) -> None:
 
     def problem(name: str, expected: str, *, tcp: bool, record: int = _dns.TXT, address: str = CLIENT) -> str:
         return _dns.check_query(_dns.DnsQuery(address, _objects.PORT, name, tcp, expected, record))
+
+    unknown = f"a.{_objects.build_search_zone(namespace='shop', domain='cluster.local')}"
+    assert not _dns.has_other_answer(problem(unknown, "", tcp=False, record=_dns.A))
+    assert _dns.has_other_answer(problem(unknown, "", tcp=False, record=_dns.A, address=AT_HOME))
 
     for tcp in (True, False):
         assert problem(_objects.build_query_name(), "client-a", tcp=tcp) == ""

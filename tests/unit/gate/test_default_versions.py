@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from lab.versions import NEWEST, PREVIOUS
+from lab.versions import CURRENT, PREVIOUS
 from tests.gate import default_versions
 
 
@@ -14,7 +14,7 @@ from tests.gate import default_versions
     ("line", "version"),
     [
         ("cluster_version: %s  # make docs: previous kubernetes", PREVIOUS["kubernetes"]),
-        ("a: \"{{ {'b': '0.9.1', 'etcd': '%s'} }}\"  # make docs: newest etcd", NEWEST["etcd"]),
+        ("a: \"{{ {'b': '0.9.1', 'etcd': '%s'} }}\"  # make docs: newest etcd", CURRENT["etcd"]),
         ("cluster_version: %s", "10.2.3"),
     ],
 )
@@ -32,7 +32,7 @@ def test_suffix_of_a_version_is_replaced_with_it(tmp_path):
     line = "artifacts_accept_unpinned: [flannel={flannel}, flannel_cni={flannel_cni}]\n"
     (path := tmp_path / "all.yml").write_text(line.format(flannel="0.1.0", flannel_cni="1.0.0-flannel7"))
     places = {"flannel": "flannel=", "flannel_cni": "flannel_cni="}
-    assert default_versions.with_newest_versions(path, places) == line.format(**NEWEST)
+    assert default_versions.with_newest_versions(path, places) == line.format(**CURRENT)
 
 
 def test_files_have_the_versions_of_the_table():
@@ -43,7 +43,7 @@ def test_files_have_the_versions_of_the_table():
 
 def test_no_scenario_repeats_a_default_version():
     """It would stay behind at the next update, and the lab would no longer build it."""
-    defaults = {release[package] for release in (NEWEST, PREVIOUS) for package in ("kubernetes", "etcd")}
+    defaults = {release[package] for release in (CURRENT, PREVIOUS) for package in ("kubernetes", "etcd")}
     files = [path for suffix in ("yml", "py") for path in default_versions.ROOT.glob(f"molecule/**/*.{suffix}")]
     assert [
         f"{path}: {line}"

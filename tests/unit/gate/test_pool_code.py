@@ -78,7 +78,7 @@ def test_raise_that_would_update_nothing_is_refused(root):
 
 def test_comments_and_versions_need_no_judgement_and_components_do(root):
     checkout.edit(root, AGENT, "def main() -> None:\n", '# A comment.\ndef main(\n):\n    """A docstring."""\n')
-    traefik = _component_table.versions(_component_table.KUBERNETES[-1])["traefik"]
+    traefik = _component_table.versions(_component_table.DEFAULT_KUBERNETES)["traefik"]
     checkout.edit(root, TABLE, f'"{traefik}"', '"99.0.0"')
     checkout.append(root, TABLE, "END_OF_LIFE = {}\n")
     assert pool_code.describe_changes() == ""

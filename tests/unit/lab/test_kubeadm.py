@@ -14,7 +14,7 @@ from lab import paths
 from lab.hosts import Container
 from lab.kubeadm import cluster, packages, settings
 from lab.process import LabError
-from lab.versions import NEWEST, PREVIOUS
+from lab.versions import CURRENT, PREVIOUS
 
 PRINTED = "kubeadm join x --token a.b \\\n\t--discovery-token-ca-cert-hash sha256:12 \\\n\t--control-plane --certificate-key 34\n"
 
@@ -65,10 +65,10 @@ def test_kubeadm_gets_exact_versions_and_pulls_nothing():
     first, whole, *_others = yaml.safe_load_all(settings.init(HOSTS, PREVIOUS))
     upgrade, join = map(
         yaml.safe_load,
-        (settings.upgrade(NEWEST, etcd=True), settings.join(HOSTS, HOSTS.workers[0], init_output=PRINTED)),
+        (settings.upgrade(CURRENT, etcd=True), settings.join(HOSTS, HOSTS.workers[0], init_output=PRINTED)),
     )
     assert [one["kubernetesVersion"] for one in (whole, upgrade["apply"])] == [
-        f"v{one['kubernetes']}" for one in (PREVIOUS, NEWEST)
+        f"v{one['kubernetes']}" for one in (PREVIOUS, CURRENT)
     ]
     pulling = (first["nodeRegistration"], join["nodeRegistration"], upgrade["apply"], upgrade["node"])
     assert {one["imagePullPolicy"] for one in pulling} == {"Never"}
@@ -83,8 +83,8 @@ def test_upgrade_takes_each_master_alone_and_then_a_fifth_of_the_workers(workers
 
 
 def test_new_tags_keep_the_data_directory():
-    changed = settings.with_image_tags({"etcd": {"local": {"dataDir": "/data", "imageTag": "old"}}}, NEWEST)
-    assert changed["etcd"] == {"local": {"dataDir": "/data", "imageTag": f"{NEWEST['etcd']}-0"}}
+    changed = settings.with_image_tags({"etcd": {"local": {"dataDir": "/data", "imageTag": "old"}}}, CURRENT)
+    assert changed["etcd"] == {"local": {"dataDir": "/data", "imageTag": f"{CURRENT['etcd']}-0"}}
 
 
 def test_only_masters_join_with_the_certificate_key():

@@ -24,10 +24,10 @@ from lab.binaries import Builder
 from lab.paths import Cache
 from lab.process import LabError
 from lab.programs import Item
-from lab.versions import ETCD, NEWEST, PREVIOUS, packages_to_build
+from lab.versions import CURRENT, ETCD, PREVIOUS, packages_to_build
 
 # The fake Go cannot resolve modules, so these have to be versions that lab/go pins.
-KUBERNETES, NEWER, OLDER = NEWEST["kubernetes"], NEWEST["etcd"], PREVIOUS["etcd"]
+KUBERNETES, NEWER, OLDER = CURRENT["kubernetes"], CURRENT["etcd"], PREVIOUS["etcd"]
 # The official layout: path of each file on the server, and what it contains. Archives also have files that the lab does not need.
 FILES = {
     **{f"v{KUBERNETES}/bin/linux/amd64/{name}": None for name in programs.files("kubernetes", KUBERNETES)},
@@ -198,7 +198,7 @@ def test_most_programs_of_the_tests_are_downloaded(architecture: str, monkeypatc
     monkeypatch.setattr(official, "_unreachable_servers", lambda _artifacts: set())
     wanted: list[Item] = [
         (*item, architecture)
-        for item in packages_to_build({"kubernetes": [NEWEST["kubernetes"], PREVIOUS["kubernetes"]]})
+        for item in packages_to_build({"kubernetes": [CURRENT["kubernetes"], PREVIOUS["kubernetes"]]})
     ]
     built = {package for package, _version, _architecture in set(wanted) - official.downloads(wanted).keys()}
     images = {"busybox", "local_path_provisioner", "metallb_controller", "metallb_speaker", "traefik"}

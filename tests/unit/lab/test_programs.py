@@ -14,9 +14,9 @@ import yaml
 from ansible_collections.quorate.kubernetes.lab import programs, versions
 from ansible_collections.quorate.kubernetes.lab.process import LabError
 from ansible_collections.quorate.kubernetes.lab.versions import (
+    CURRENT,
     DEFAULT,
     ETCD,
-    NEWEST,
     OVERRIDES,
     PACKAGES,
     PER_MINOR_VERSION,
@@ -105,7 +105,7 @@ def test_staging_modules() -> None:
 
 
 def test_agnhost_uses_the_lock_of_kubernetes() -> None:
-    assert programs.lock(programs.recipe("agnhost", "2.66.1")) == ("kubernetes", NEWEST["kubernetes"])
+    assert programs.lock(programs.recipe("agnhost", "2.66.1")) == ("kubernetes", CURRENT["kubernetes"])
     assert programs.lock(programs.recipe("etcd", "3.7.3")) == ("etcd", "3.7.3")
 
 
@@ -140,7 +140,7 @@ def test_repository_contains_go_checksums_of_tested_versions(package: str, versi
 @pytest.mark.parametrize(
     ("requested", "kubernetes", "etcd"),
     [
-        pytest.param({}, [DEFAULT["kubernetes"]], [NEWEST["etcd"]], id="default"),
+        pytest.param({}, [DEFAULT["kubernetes"]], [CURRENT["etcd"]], id="default"),
         pytest.param({"kubernetes": ["1.36.4"]}, ["1.36.4"], [ETCD["1.36"]], id="matching etcd"),
         pytest.param(
             {"kubernetes": ["1.37.1", "1.36.4"]}, ["1.37.1", "1.36.4"], [ETCD["1.37"], ETCD["1.36"]], id="two versions"
@@ -185,10 +185,10 @@ def test_lab_inventories_install_the_built_versions() -> None:
 def test_the_newest_lock_of_the_next_minor_version_is_tried(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, locked: list[str], newest: str
 ) -> None:
-    for name in (NEWEST["kubernetes"], *(f"{versions.NEXT_MINOR}.{patch}" for patch in locked)):
+    for name in (CURRENT["kubernetes"], *(f"{versions.NEXT_MINOR}.{patch}" for patch in locked)):
         (tmp_path / "kubernetes" / name).mkdir(parents=True)
     monkeypatch.setattr(versions, "LOCKS", tmp_path)
-    assert versions.whole_range()[-1] == (f"{versions.NEXT_MINOR}.{newest}" if newest else NEWEST["kubernetes"])
+    assert versions.whole_range()[-1] == (f"{versions.NEXT_MINOR}.{newest}" if newest else CURRENT["kubernetes"])
     assert {
         version for name, version in packages_to_build({"kubernetes": versions.whole_range()}) if name == "etcd"
     } == {*ETCD.values()}

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import re
+import textwrap
+
 import pytest
 
 from tests.manual import examples, pages, shell
@@ -93,3 +96,12 @@ def test_inventory_is_checked_with_the_command_of_its_section(checker, page_with
 )
 def test_commands_of_a_script(script, commands):
     assert list(shell.commands(script)) == commands
+
+
+def test_inventory_in_the_comment_of_the_example_for_aws(checker, page_with):
+    text = (pages.DOCS / "examples/aws-autoscaler.yml").read_text(encoding="utf-8")
+    variables = textwrap.dedent("".join(re.findall(r"^#( {6,}(?!helm|--|>)\S.*\n)", text, re.MULTILINE)))
+    master = re.search(r"such as (ip-\S+),", text)[1]
+    hosts = f"# inventory/hosts.yml\nmasters: {{hosts: {{{master}: {{ansible_host: 10.0.1.11}}}}}}"
+    assert "cluster_pools" in variables
+    assert checker.problems(page_with(fenced("yaml", f"{ALL}\n{variables}") + fenced("yaml", hosts))) == []

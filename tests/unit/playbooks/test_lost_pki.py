@@ -99,7 +99,12 @@ def test_masters_without_a_copy_show_the_defaults(cluster):
     cluster.playbook("rotate_ca", *BEGIN).ok()
     derived, recorded = (json.loads(pki.read("scale.json")) for pki in (open_pki(cluster), former))
     # No file of these hosts depends on them.
-    assert {name for name in recorded if derived[name] != recorded[name]} == {"label", "merged_eviction", "pool_checks"}
+    assert {name for name in recorded if derived[name] != recorded[name]} == {
+        "drop_wildcard_search",
+        "label",
+        "merged_eviction",
+        "pool_checks",
+    }
 
 
 def test_lost_passphrase_needs_its_own_confirmation_and_deletes_nothing(cluster):

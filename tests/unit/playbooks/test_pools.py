@@ -212,7 +212,7 @@ def test_settings_apply_to_their_pool_only(published):
     texts = [str(files_of(published, pool)) for pool in ("private", "web")]
     assert [PASSWORD in text or login in text for text in texts] == [True, False]
     programs = json.loads(published[2]["quorate-pool-batch"]["definition.json"])["programs"]["amd64"]["files"]
-    docker = _component_table.versions(_component_table.KUBERNETES[-1])["docker"]
+    docker = _component_table.versions(_component_table.DEFAULT_KUBERNETES)["docker"]
     assert f"https://mirror.example.com/k8s/docker/{docker}/amd64/dockerd" in [one["url"] for one in programs]
     assert [one["path"] for one in programs if "kube-apiserver" in one["path"] or len(one["sha256"]) != 64] == []
 

@@ -109,7 +109,7 @@ def test_alike_workers_agree_with_the_tasks_whatever_the_roles_read(cluster, tmp
         "w0004": ("platform", {"kernel": "6.6.0"}),
         "w0005": ("commands", {"haproxy": "/opt/haproxy"}),
         "w0006": ("probes", {"/etc/NetworkManager": "filled"}),
-        "w0007": ("system", {"resolver": {"path": "/run/resolv.conf", "loopback": ""}}),
+        "w0007": ("system", {"resolver": {"path": "/run/resolv.conf", "loopback": "", "without_wildcards": ""}}),
         "w0008": ("kernel", {"modules": False}),
         "w0010": ("platform", {"python": "3.9.2"}),
     }

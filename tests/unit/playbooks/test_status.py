@@ -21,7 +21,7 @@ from tests.bench.played.cluster import Cluster
 
 ROOT = Path(__file__).resolve().parents[3]
 MASTERS, WORKERS = ("m1", "m2", "m3"), ("w1", "w2")
-VERSION = _component_table.versions(_component_table.KUBERNETES[-1])["kubernetes"]
+VERSION = _component_table.versions(_component_table.DEFAULT_KUBERNETES)["kubernetes"]
 
 # Replaces the actions that contact a host. Each call of a module on a host returns its next result from results.json. The last result repeats.
 FAKE_ACTION = """
@@ -173,7 +173,14 @@ def status(tmp_path: Path) -> Status:
 
 def test_healthy_cluster(status: Status) -> None:
     master = observation(["etcd", "etcd_balancer", "master", "node", "vxlan_filter", "source_check", "containerd"])
-    dns = {"servers": ["10.96.0.10"], "name_servers": ["192.0.2.53"], "name": "", "host": None, "pods": None}
+    dns = {
+        "servers": ["10.96.0.10"],
+        "wildcards": [],
+        "name_servers": ["192.0.2.53"],
+        "name": "",
+        "host": None,
+        "pods": None,
+    }
     master["ansible_facts"]["host_observation"]["dns"] = dns
     code, output = status.run({"m1 host_facts": [master]})
     assert code == 0, output

@@ -45,7 +45,7 @@ def templar(*, masters: int = 3, **settings: Any) -> Templar:
             "workers": ["w1"],
             "masters": [f"m{number}" for number in range(masters)],
             "images": {
-                name: image.references(_version.NEWEST.packages[name]) for name, image in _version.IMAGES.items()
+                name: image.references(_version.DEFAULT.packages[name]) for name, image in _version.IMAGES.items()
             },
         },
         "ansible_facts": {"pki_authorities": {"kubernetes": {"trusted": CA, "chain_digest": "0123"}}},

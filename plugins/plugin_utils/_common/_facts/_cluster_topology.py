@@ -113,6 +113,7 @@ class Network(TypedDict):
     dns: list[str]  # the address of the DNS Service in each
     proxy_mode: str  # what auto means in workers_kube_proxy_mode
     plugin_mode: str  # what auto means in flannel_mode
+    tunnel_addresses: list[str]  # of nodes with the flag public-ip. The kernels show only one of their two
     policy: str  # cluster_network_policy
     policy_fails_open: bool  # whether connections are allowed while the policy engine is down
     node_kinds: list[str]  # the kinds that nodes have because of these choices
@@ -181,6 +182,7 @@ class Scale(TypedDict):
     policies: bool
     pool_checks: bool
     node_protection: bool
+    drop_wildcard_search: bool
     dns_port: int
     label: str
     is_copy: bool

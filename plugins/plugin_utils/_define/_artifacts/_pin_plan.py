@@ -206,7 +206,7 @@ def _find_insecure_url(requested: PackageRelease) -> str | None:
 
 def _is_complete_version(version: str, package: str) -> bool:
     """Whether a version has as many numbers as the default one. For example, 1.37 is not a release of Kubernetes."""
-    default = _version.NEWEST.packages.get(package)
+    default = _version.DEFAULT.packages.get(package)
     if default is None:
         return bool(version)
     if not _version.PACKAGE.fullmatch(version):

@@ -69,6 +69,7 @@ class PoolRenderer:
                 "{} | quorate.kubernetes.merge_settings(node_packages, node_extra_packages)"
             )
             system = to_plain(machine.evaluate(SYSTEM))
+            drops_wildcard_search = machine.evaluate("workers_drop_wildcard_search | bool")
             trusted_cas = to_plain(
                 machine.evaluate("node_trusted_cas | quorate.kubernetes.call('_define/_trust.py:name_files')")
             )
@@ -108,6 +109,8 @@ class PoolRenderer:
         # An empty entry would give every pool a new revision.
         if trusted_cas:
             content["trusted_cas"] = trusted_cas
+        if drops_wildcard_search:
+            content["drops_wildcard_search"] = True
         return content
 
     def _read_trust_bundle(self, bundle: Mapping[str, Any]) -> str:
@@ -140,7 +143,9 @@ class PoolRenderer:
             "files": PartialMapping({_host_files.KUBERNETES_CHAIN: PartialMapping({"digest": chain})}),
             "kernel": PartialMapping({"modules": True, "cpus": None, "memory_class": None}),
             "probes": PartialMapping({"/etc/NetworkManager": "filled"}),
-            "system": PartialMapping({"resolver": PartialMapping({"path": _model.RESOLVER_PLACEHOLDER})}),
+            "system": PartialMapping(
+                {"resolver": PartialMapping({"path": _model.RESOLVER_PLACEHOLDER, "without_wildcards": ""})}
+            ),
         }
         facts = {
             "cluster_topology": {

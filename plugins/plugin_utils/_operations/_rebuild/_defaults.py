@@ -12,6 +12,7 @@ import dataclasses
 import re
 from collections.abc import Sequence
 
+from ....module_utils._host import _search_domains
 from ..._settings._network._network import SETTINGS_FILE
 from ..._settings._sizes import _initial_defaults, _size_table
 from . import _master_files
@@ -35,6 +36,7 @@ def derive_defaults(masters: Sequence[MasterFiles]) -> _initial_defaults.Initial
         flannel_nftables=have(_master_files.FLANNEL_NFTABLES),
         policies=have(_master_files.POLICY_UNIT),
         node_protection=reserves and have(_master_files.KUBELET_CONFIG, "^shutdownGracePeriod:"),
+        drop_wildcard_search=have(_master_files.KUBELET_CONFIG, f"^resolvConf: {_search_domains.POD_FILE}$"),
         label=_derive_label(masters[0]),
     )
     # Clusters that were built with this protection also have the usual port.

@@ -262,6 +262,12 @@ CHECKS = (
         "Restart CoreDNS, or correct the name servers of its node.",
     ),
     Check(
+        "search_domains",
+        "Do pods get no search domain with a wildcard record?",
+        _dns_path.check_search_domains,
+        "Set `workers_drop_wildcard_search: true`, run `site`, and replace the pods.",
+    ),
+    Check(
         "aggregated_apis",
         "Does each aggregated API answer?",
         _control_plane.check_aggregated_apis,

@@ -139,3 +139,16 @@ def check_external_names(facts: ClusterFacts) -> Iterator[Finding]:
             severity = ERROR
             command = "kubectl --namespace=kube-system rollout restart deployment coredns"
         yield Finding(severity, what, command, nodes, category=DNS)
+
+
+def check_search_domains(facts: ClusterFacts) -> Iterator[Finding]:
+    """Report nodes whose pods get the address of a wildcard record for each external name."""
+    wildcards = [(tuple(host.dns["wildcards"]), name) for name, host in facts.hosts.items() if host.dns]
+    for domains, names in group_hosts(wildcards).items():
+        if domains:
+            what = (
+                f"pods on {show_hosts(names)} get a wrong address for external names, because the search domain "
+                f"{sanitize_text(', '.join(domains))} has a wildcard record. "
+                "First set workers_drop_wildcard_search: true. See docs/network.md#search-domains-with-a-wildcard"
+            )
+            yield Finding(ERROR, what, format_playbook(facts, "site"), names, category=DNS)

@@ -133,6 +133,7 @@ def collect_facts(
     issuers = {name: store.read_issuer(name) for name in ca_names}
     memory = _memory.read()
     drill = memory.document.drill
+    settings_reader = _MachineSettingsReader(templar, task_vars)
     backup_files = _list_backup_files(arguments.backup_directory)
     return _status_model.ClusterFacts(
         now=now,
@@ -153,9 +154,9 @@ def collect_facts(
         outdated=tuple(memory.findings),
         unfinished=_unfinished_runs.parse(memory.unfinished),
         pinned=_read_pinned_versions(arguments.checksum_file),
-        machines=_MachineSettingsReader(templar, task_vars).read(variables),
+        machines=settings_reader.read(variables),
         kubeadm_files=_judge_kubeadm_files(variables, store, now=now),
-        settings=_build_settings(arguments, task_vars, topology),
+        settings=_build_settings(arguments, master=settings_reader.read_host(topology["masters"][0])),
     )
 
 
@@ -192,13 +193,10 @@ def _list_backup_files(backup_directory: str | None) -> list[str]:
     return file_names
 
 
-def _build_settings(
-    arguments: Arguments, task_vars: Mapping[str, Any], topology: Topology
-) -> _status_model.StatusSettings:
+def _build_settings(arguments: Arguments, *, master: _status_model.MachineSettings) -> _status_model.StatusSettings:
     # Even by default some last a year: those of an external signer, and those of earlier versions.
     certificate_days = arguments.certificate_days or _pki_model.YEAR_DAYS
     renewal_seconds = _pki_plan.compute_renewal_window(certificate_days, arguments.renew_before_days)
-    master_variables = _ansible.get_raw_variables(task_vars["hostvars"], topology["masters"][0])
     return _status_model.StatusSettings(
         commands=_command.read(),
         kubeconfig=_find_missing_kubeconfig(arguments.kubeconfig),
@@ -207,7 +205,7 @@ def _build_settings(
         drill_days=arguments.drill_days,
         # Playbooks renew a certificate during this time. If half of it is over, none has run.
         certificate_seconds=renewal_seconds / 2,
-        without_election=find_disabled_elections(master_variables),
+        without_election=find_disabled_elections(master.values),
     )
 
 
@@ -226,15 +224,18 @@ class _MachineSettingsReader:
         self._task_vars = task_vars
         self._cache: dict[str, Any] = {}
 
+    def read_host(self, name: str, variables: Mapping[str, Any] | None = None) -> _status_model.MachineSettings:
+        """Evaluate the variables of a host. C(variables) saves reading them again."""
+        hostvars = self._task_vars["hostvars"]
+        context = variables or _read_variables(hostvars, name)
+        if not _expressions.is_plain([context[key] for key in NOTED_VARIABLES]):
+            context = {**_ansible.get_raw_variables(hostvars, name), "hostvars": hostvars}
+        topology = _cluster_topology.get_topology(self._task_vars)
+        return self._evaluate(context, kinds=topology["hosts"][name]["kinds"])
+
     def read(self, variables: Mapping[str, Mapping[str, Any]]) -> dict[str, _status_model.MachineSettings]:
         topology = _cluster_topology.get_topology(self._task_vars)
-        hostvars = self._task_vars["hostvars"]
-        machines = {}
-        for name, host_variables in variables.items():
-            context = host_variables
-            if not _expressions.is_plain([host_variables[key] for key in NOTED_VARIABLES]):
-                context = {**_ansible.get_raw_variables(hostvars, name), "hostvars": hostvars}
-            machines[name] = self._evaluate(context, kinds=topology["hosts"][name]["kinds"])
+        machines = {name: self.read_host(name, host_variables) for name, host_variables in variables.items()}
         if not topology["pools"]:
             return machines
         for name, settings in _pool_settings.read_settings(self._templar, self._task_vars).items():

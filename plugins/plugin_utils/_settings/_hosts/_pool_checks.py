@@ -133,7 +133,7 @@ def _check_name_pattern(pool: Pool, inventory: Inventory) -> Iterator[tuple[str,
     elif matching := [host for host in inventory.hosts if pool.has_name(to_node_name(host))]:
         yield (
             f"names {pool.names} also matches {show_hosts(matching)}, whose kubelet could then not register",
-            "Use a narrower pattern",
+            "Use a narrower pattern, or give these hosts other names",
         )
 
 

@@ -15,6 +15,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ....module_utils import _component_table
 from ....module_utils._artifacts._plan import CNI_DIRECTORY
 from ....module_utils._host import _abilities
+from ....module_utils._names import parse_ipv4_network
 from ..._common._facts._cluster_topology import Network
 from .._addon_table import EXTRA, is_enabled
 from .._model import NONE, Inventory
@@ -105,7 +106,19 @@ def build_network(inventory: Inventory, *, binaries: Mapping[str, str]) -> Netwo
         policy=policy,
         policy_fails_open=inventory.get_setting("cluster_network_policy_failure") == "open",
         node_kinds=node_kinds,
+        tunnel_addresses=_list_tunnel_addresses(inventory),
     )
+
+
+def _list_tunnel_addresses(inventory: Inventory) -> list[str]:
+    """Return both addresses of each node that announces another one than it sends from."""
+    addresses = set()
+    for node in inventory.nodes:
+        announced = inventory.get_flags(node, "flannel_flags").get("public-ip")
+        if announced:
+            addresses.update([str(announced), inventory.get_address(node)])
+    # An address that is not detected yet is empty. flanneld itself refuses other values.
+    return sorted(address for address in addresses if parse_ipv4_network(f"{address}/32"))
 
 
 def list_network_addons(inventory: Inventory, *, by_chart: bool = True) -> list[str]:

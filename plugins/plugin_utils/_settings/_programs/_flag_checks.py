@@ -9,6 +9,7 @@ import dataclasses
 import ipaddress
 import re
 from collections.abc import Iterator, Mapping
+from pathlib import PurePosixPath
 from typing import Any
 
 from ....module_utils import _duration, _go_flags
@@ -62,6 +63,12 @@ SANDBOXED = {
 # Flags that name a file which has to exist. A component can write into the private /tmp of its unit.
 READS_FILE = re.compile(r"(?!log-).*(file|config)")
 
+# Flags that name a file to write, and the variables with the directories that the sandbox leaves writable.
+WRITES_FILE = {
+    API_SERVER: (("audit-log-path", "debug-socket-path"), ("masters_audit_directory",)),
+    "etcd_flags": (("log-outputs",), ("etcd_data_directory", "etcd_log_directory")),
+}
+ALWAYS_WRITABLE = ("/dev", "/tmp", "/var/tmp")  # noqa: S108 - compared only
 ADDRESSES_WITH_LOOPBACK = ("0.0.0.0", "::", "127.0.0.1")  # noqa: S104 - compared only
 
 
@@ -78,6 +85,7 @@ def find_problems(inventory: Inventory) -> Iterator[Problem]:
         if name in members:
             role_prefixes.append("etcd_")
         problems = list(_check_hidden_paths(host, tuple(role_prefixes)))
+        problems += _check_written_paths(host, tuple(role_prefixes))
         if name in masters:
             problems += _check_api_server(host)
             problems += _check_authentication(host)
@@ -136,8 +144,7 @@ def _check_hidden_paths(host: HostSettings, role_prefixes: tuple[str, ...]) -> P
         value = host.get_given(variable)
         if not value or not variable.startswith(role_prefixes):
             continue
-        has_custom_unit = host.get_value(template) != host.inventory.host_defaults.get(template)
-        if has_custom_unit:
+        if _has_custom_unit(host, variable):
             continue
         if variable == "etcd_snapshot_directory" and not host.get_value("etcd_snapshot_schedule"):
             continue
@@ -153,6 +160,29 @@ def _check_hidden_paths(host: HostSettings, role_prefixes: tuple[str, ...]) -> P
                     f"{place} is {show(path)}, but the sandbox of the unit hides {hidden.group()} (ProtectHome, PrivateTmp)",
                     f"Use a path outside of {hidden.group()}, such as one below /srv or /var/lib. Or give {template} a unit of your own",
                 )
+
+
+def _check_written_paths(host: HostSettings, role_prefixes: tuple[str, ...]) -> ProblemTexts:
+    """Report files that a component cannot write from the sandbox of its systemd unit."""
+    for variable, (names, directory_variables) in WRITES_FILE.items():
+        if not variable.startswith(role_prefixes) or _has_custom_unit(host, variable):
+            continue
+        flags = host.get_flags(variable)
+        writable = [*ALWAYS_WRITABLE, *filter(None, map(host.get_value, directory_variables))]
+        for name in names:
+            paths = [PurePosixPath(text) for text in flags.get(name, "").split(",") if text.startswith("/")]
+            for path in paths:
+                if not any(path.is_relative_to(directory) for directory in writable):
+                    yield (
+                        f"{name} in {variable} has {show(str(path))}, but the sandbox of the unit makes that directory read-only",
+                        f"Use a path below {directory_variables[0]}. "
+                        "To change that variable, give it a directory of its own, because the component will own it",
+                    )
+
+
+def _has_custom_unit(host: HostSettings, variable: str) -> bool:
+    template = SANDBOXED[variable]
+    return bool(host.get_value(template) != host.inventory.host_defaults.get(template))
 
 
 def _describe_mismatch(host: HostSettings, variable: str, flag: str, *, setting: str) -> tuple[str, str]:

@@ -40,6 +40,7 @@ NEW_CLUSTER_DEFAULTS = {
     "policies": "NetworkPolicies are enforced by default",
     "node_protection": "nodes reserve resources and shut down gracefully by default",
     "pool_checks": "machines of pools join only if they pass the checks of hosts",
+    "drop_wildcard_search": "pods get no search domain that has a wildcard record",
 }
 """Defaults that only new clusters get."""
 
@@ -62,6 +63,7 @@ class InitialDefaults:
             pods would have nowhere to go when a cloud replaces a machine.
         node_protection: whether nodes reserve resources and shut down gracefully by default. The pods of formats 1 to 4
             may not fit then.
+        drop_wildcard_search: whether pods get no such domain by default. Those of formats 1 to 8 may rely on it.
         dns_port: the port of CoreDNS that the cluster was built with. Its NetworkPolicies may name it.
         label: what tells a cluster with the default cluster_name from others. It is empty for formats 1 to 5, because
             scripts and queries may use the names that these have.
@@ -77,6 +79,7 @@ class InitialDefaults:
     policies: bool = False
     pool_checks: bool = False
     node_protection: bool = False
+    drop_wildcard_search: bool = False
     dns_port: int = FORMER_DNS_PORT
     label: str = ""
     is_copy: bool = False

@@ -58,6 +58,11 @@ def find_problems(flags: Mapping[str, Any], minor: tuple[int, int]) -> list[str]
     for name, reason in sorted(_FORBIDDEN.items()):
         if _is_on(active_flags.get(name)):
             errors.append(f"--{name} is refused: {reason}.")
+    if active_flags.get("listen-client-http-urls"):
+        errors.append(
+            "--listen-client-http-urls is refused: port 2379 would serve only gRPC, "
+            "so the quorum guard and the watcher would take the member for dead."
+        )
     if "strict-reconfig-check" in active_flags and not _is_on(active_flags["strict-reconfig-check"]):
         errors.append("--strict-reconfig-check stays on: without it etcd accepts member changes that lose quorum.")
     for name, variable in sorted(_VARIABLES.items()):

@@ -345,7 +345,7 @@ STRUCTURES: Mapping[str, Spec] = {
 NOTATIONS: Mapping[str, Spec] = {
     "artifacts_accept_unpinned": RELEASES,
     "bundle_architectures": ARCHITECTURE,
-    "cluster_accept_unsupported": {**RELEASES, "example": "[kubernetes=1.38]"},
+    "cluster_accept_unsupported": {**RELEASES, "example": "[kubernetes=1.39]"},
     "cluster_api_endpoint": {"prepare": _parse_endpoint},
     "log_shipper_headers": {"prepare": _strip_line_breaks},
     "node_journald_config": {"prepare": _parse_settings},

@@ -185,7 +185,7 @@ RULES: Mapping[str, ValueRule] = {
         "a version of Kubernetes, as MAJOR.MINOR.PATCH,", re.compile(f"v?{_version.PATTERN.pattern}")
     ),
     "cluster_accept_unsupported": _require_pattern(
-        "kubernetes or etcd with one minor version, such as kubernetes=1.38,", _MINOR_VERSION
+        "kubernetes or etcd with one minor version, such as kubernetes=1.39,", _MINOR_VERSION
     ),
     "upgrade_accept": _require_pattern(
         "the name of a finding of the preview, such as release:shop/web,",

@@ -157,7 +157,7 @@ def choose(*, named: Mapping[str, str], recorded: Mapping[str, str], renewed: Co
 
     The C(renewed) ones get their default if that is newer, so Kubernetes stays within its minor version.
     """
-    kubernetes = named.get(KUBERNETES) or recorded.get(KUBERNETES) or _version.NEWEST.kubernetes
+    kubernetes = named.get(KUBERNETES) or recorded.get(KUBERNETES) or _version.DEFAULT.kubernetes
     defaults: Mapping[str, str] = {}
     with contextlib.suppress(_version.VersionError):  # the checks of the inventory report it
         defaults = _version.get_default_versions(_version.parse(kubernetes)).packages

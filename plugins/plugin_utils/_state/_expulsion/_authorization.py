@@ -38,7 +38,7 @@ REFUSAL = "{'access is revoked': true}[request.user]"
 _KUBELET_PREFIX = "system:node:"
 _KUBELET_USER = re.compile(rf'"{_KUBELET_PREFIX}([^"]+)"')
 _POOL_NAMES = re.compile(r"^# Exempt pool: ([a-z0-9.*-]{1,253})$", re.MULTILINE)
-_PLAIN_NAME = re.compile(rf"({_expulsion.USER_PREFIX})?[\w.:@-]{{1,253}}|{_expulsion.USER_PREFIX}\*", re.ASCII)
+_PLAIN_NAME = re.compile(rf"({_expulsion.USER_PREFIX})?[\w.:@+-]{{1,253}}|{_expulsion.USER_PREFIX}\*", re.ASCII)
 
 
 def get_node_users(host: str) -> dict[str, str]:

@@ -30,6 +30,7 @@ OWN_BUILD_ADVICE = "For a build of your own, set official: false for its package
 
 PINNED_AT_FIRST_USE = (
     "https://dl.k8s.io/v1.36.8/",
+    "https://dl.k8s.io/v1.38.0/",
     "https://github.com/containerd/containerd/releases/download/v2.4.4/",
     "https://github.com/etcd-io/etcd/releases/download/v3.6.18/",
     "https://github.com/etcd-io/etcd/releases/download/v3.7.5/",

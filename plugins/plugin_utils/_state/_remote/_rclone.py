@@ -51,6 +51,8 @@ DEFAULT_ENVIRONMENT = {
 
 KNOWN_HOSTS = "~/.ssh/known_hosts"
 """For an SFTP server whose settings name no such file. Without one, rclone accepts any server."""
+POLICY_OPTIONS = (_options.KNOWN_HOSTS, "host_keys", "ssh")
+"""With one of these, the user says how an SFTP server is verified."""
 KNOWN_HOSTS_OF_MEMBER = "/root/.ssh/known_hosts"
 
 ENCRYPTED_REMOTE = "quorate_crypt"
@@ -151,6 +153,9 @@ def build_environment(path: str, settings: Mapping[str, str]) -> dict[str, str]:
     """Return the environment for rclone. It has the settings, because every user of the machine can read arguments."""
     environment = {**DEFAULT_ENVIRONMENT, **_get_general_variables(), **_get_allowed_rclone_variables()}
     known_hosts = _get_user_option(environment, "quorate", _options.KNOWN_HOSTS) or KNOWN_HOSTS
+    # rclone would ignore host_keys beside that file. A version without this option must not do without both.
+    if settings.get("host_keys") and _knows_host_keys():
+        known_hosts = "none"
     options = _select_given_options(settings, known_hosts=known_hosts)
 
     # With this variable, rclone 1.60 of Debian 12 fails for every bucket.
@@ -198,6 +203,11 @@ def build_crypt_environment(directory: str, *, password: str) -> dict[str, str]:
     return {_options.format_remote_variable(name, remote=ENCRYPTED_REMOTE): value for name, value in options.items()}
 
 
+def _knows_host_keys() -> bool:
+    backend = _options.find_backend({"type": "sftp"}, list_backends())
+    return backend is not None and "host_keys" in backend.options
+
+
 def _require_known_hosts(path: str, environment: Mapping[str, str]) -> dict[str, str]:
     """Return the variables that give KNOWN_HOSTS to each SFTP remote of the user that names no such file."""
     result = run(["config", "dump", "--ask-password=false"], environment=environment)
@@ -210,9 +220,8 @@ def _require_known_hosts(path: str, environment: Mapping[str, str]) -> dict[str,
 
     variables = {}
     for remote, options in remotes.items():
-        has_policy = any(
-            options.get(name) or _get_user_option(environment, remote, name) for name in (_options.KNOWN_HOSTS, "ssh")
-        )
+        given = {name for name in POLICY_OPTIONS if options.get(name) or _get_user_option(environment, remote, name)}
+        has_policy = bool(given - {"host_keys"}) or (bool(given) and _knows_host_keys())
         if options.get("type") == "sftp" and not has_policy:
             variables[_options.format_remote_variable(_options.KNOWN_HOSTS, remote=remote)] = KNOWN_HOSTS
     if path.startswith(":sftp"):

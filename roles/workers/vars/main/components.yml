@@ -30,7 +30,7 @@ __workers_former_components: "{{ [] if cluster_topology.api.balanced else [{'nam
 
 __workers_kubelet_settings: >-
   {{ __workers_kubelet_config | quorate.kubernetes.merge_settings(__workers_kubelet_docker_config, __workers_kubelet_protection,
-  __workers_kubelet_eviction_config, __workers_kubelet_given) }}
+  __workers_kubelet_eviction_config, __workers_kubelet_given, __workers_kubelet_taints) }}
 __workers_kubelet_given: "{{ workers_kubelet_config | quorate.kubernetes.as_declared('workers_kubelet_config') }}"
 
 __workers_kube_proxy_settings: >-
@@ -49,7 +49,7 @@ __workers_kubelet_components:
         mode: "0700"
       - path: /var/lib/kubelet
         mode: "0750"
-    files: "{{ __workers_kubelet_files + __workers_shutdown_files }}"
+    files: "{{ __workers_kubelet_files + __workers_shutdown_files + ([__workers_resolver_file] if __workers_has_own_resolver else []) }}"
     watch:
       - /etc/kubernetes/pki/ca.crt
     ready:

@@ -10,7 +10,17 @@ __workers_kubelet_flags:
   kubeconfig: /etc/kubernetes/kubelet/kubeconfig
   node-ip: "{{ [__workers_self.address, __workers_self.address_ipv6] | select | join(',') }}"
   node-labels: "{{ __workers_node_labels }}"
-  register-with-taints: "{{ __workers_self.taints }}"
+
+# They win over registerWithTaints of the user, so that no master registers without its taint.
+__workers_kubelet_taints: >-
+  {{ {'registerWithTaints': __workers_self.taints | quorate.kubernetes.call('_define/_taints.py:convert')} if __workers_self.taints else {} }}
+
+__workers_has_own_resolver: "{{ workers_drop_wildcard_search | bool and ansible_facts.host_observation.system.resolver.without_wildcards | length > 0 }}"
+__workers_resolver_file:
+  path: /etc/kubernetes/kubelet/resolv.conf
+  content: "{{ ansible_facts.host_observation.system.resolver.without_wildcards }}"
+  # kubelet reads it for each new pod.
+  restart: false
 
 # With this feature, kubectl exec fails on nodes with Docker: https://github.com/Mirantis/cri-dockerd/issues/569. Older releases do not have it.
 __workers_kubelet_docker_config: "{{ {'featureGates': {'ExtendWebSocketsToKubelet': false}} if __workers_breaks_exec else {} }}"
@@ -37,7 +47,7 @@ __workers_kubelet_config:
   podPidsLimit: 4096
   readOnlyPort: 0
   # /etc/resolv.conf may name a resolver on the loopback address, which pods cannot reach.
-  resolvConf: "{{ ansible_facts.host_observation.system.resolver.path }}"
+  resolvConf: "{{ __workers_resolver_file.path if __workers_has_own_resolver else ansible_facts.host_observation.system.resolver.path }}"
   seccompDefault: true
   tlsCertFile: /etc/kubernetes/kubelet/serving.crt
   tlsPrivateKeyFile: /etc/kubernetes/kubelet/serving.key

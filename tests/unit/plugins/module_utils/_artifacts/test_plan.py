@@ -21,7 +21,7 @@ from ansible_collections.quorate.kubernetes.plugins.module_utils._artifacts._pla
 )
 
 CATALOGUE = _component_table.build_artifact_table()
-VERSIONS = _version.NEWEST.packages
+VERSIONS = _version.DEFAULT.packages
 MASTER = {
     "kubernetes/kube-apiserver",
     "kubernetes/kube-controller-manager",

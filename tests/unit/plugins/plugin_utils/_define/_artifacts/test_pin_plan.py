@@ -11,7 +11,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define._artifa
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records import _pins
 
 A = "a" * 64
-VERSIONS = {**_version.NEWEST.packages, "etcd": "3.7.9", "runc": "1.5.9", "pause": "3.99"}
+VERSIONS = {**_version.DEFAULT.packages, "etcd": "3.7.9", "runc": "1.5.9", "pause": "3.99"}
 EXTRA = {
     "tool": {"version": "7", "url": "https://example.com/{version}", "files": {"tool": {}}},
     "local": {"version": "1", "files": {"a": {}}},

@@ -10,7 +10,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bu
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._values import _further_images
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
 
-OLD, NEW = (_component_table.versions(minor) for minor in _component_table.KUBERNETES[-2:])
+OLD, NEW = (_component_table.versions(minor) for minor in ("1.36", "1.37"))
 
 
 def found(package, *, named, recorded, further=(), pinned=()):

@@ -24,6 +24,7 @@ NO_TCP = {"udp": "", "tcp": "no answer"}
 HEALTHY = {
     "servers": ["10.96.0.10"],
     "name_servers": ["192.0.2.53"],
+    "wildcards": [],
     "name": "kubernetes.default.svc.cluster.local",
     "host": GOOD,
     "pods": GOOD,
@@ -99,3 +100,9 @@ def test_coredns_without_external_names(node, cluster, expected):
     for finding, (state, verb) in zip(found, expected):
         assert finding.what.startswith("CoreDNS on w1 resolves no external name (SERVFAIL), although m1 does")
         assert (get_state(finding), verb in finding.remedy) == (state, True)
+
+
+def test_wildcard_search_domain_breaks_dns_and_names_the_setting():
+    [finding] = _findings.run_checks(facts(hosts={"w1": {"dns": {**HEALTHY, "wildcards": ["home.test"]}}}))
+    assert (get_state(finding), finding.hosts) == ("broken", ("w1",))
+    assert "workers_drop_wildcard_search" in finding.what

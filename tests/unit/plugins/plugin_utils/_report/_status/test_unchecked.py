@@ -19,7 +19,14 @@ NO_MASTER = {"problem": "no master is reachable", "servers": {}, "nodes": {}, "a
 NO_ETCD = {"problem": "no certificate", "members": ()}
 SINCE = "2027-01-15T07:00:00Z"
 LOST = {"udp": "no answer", "tcp": ""}
-NO_DNS = {"servers": ["10.96.0.10"], "name_servers": [], "name": "kubernetes", "host": LOST, "pods": LOST}
+NO_DNS = {
+    "servers": ["10.96.0.10"],
+    "wildcards": [],
+    "name_servers": [],
+    "name": "kubernetes",
+    "host": LOST,
+    "pods": LOST,
+}
 NO_FLANNEL = {"units": {**host(["node", "containerd"]).units, "flanneld": "failed"}}
 
 

@@ -22,7 +22,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._vers
 
 from .examples import facts
 
-RUNC = _version.NEWEST.packages["runc"]
+RUNC = _version.DEFAULT.packages["runc"]
 LINE = RUNC.rpartition(".")[0]
 KNOWN = _vulnerabilities.VULNERABILITIES
 
@@ -35,7 +35,7 @@ def _only_old_vulnerabilities(monkeypatch):
 
 
 def cluster(recorded, *, named=(), **changes):
-    base, defaults = facts(), _version.NEWEST.packages
+    base, defaults = facts(), _version.DEFAULT.packages
     topology = {
         **base.topology,
         "recorded_versions": {**defaults, **recorded},
@@ -77,7 +77,7 @@ def test_notes(found, expected):
 @pytest.mark.parametrize(("hours", "count"), [(23, 0), (25, 1)])
 def test_end_of_life_is_noted_after_its_last_day(hours, count):
     base = cluster({})
-    day = _component_table.END_OF_LIFE["kubernetes"][_component_table.KUBERNETES[-1]]
+    day = _component_table.END_OF_LIFE["kubernetes"][_component_table.DEFAULT_KUBERNETES]
     now = datetime.datetime.fromisoformat(f"{day}T00:00:00+00:00").timestamp() + hours * 3600
     assert sum(day in note for note in _version_notes.build_notes(dataclasses.replace(base, now=now))) == count
 

@@ -44,6 +44,9 @@ def inventory(variables: dict[str, Any]) -> Inventory:
         ({API_SERVER: {"bind-address": "192.0.2.1"}}, "127.0.0.1"),
         ({"masters_authentication_config": {"anonymous": {"enabled": False}}}, "conditions"),
         ({API_SERVER: {"audit-webhook-config-file": "/root/hook.yaml"}}, "hides /root"),
+        ({API_SERVER: {"audit-log-path": "/var/log/api-audit.json"}}, "masters_audit_directory"),
+        ({API_SERVER: {"audit-log-path": "/srv/audit-2/log"}, "masters_audit_directory": "/srv/audit"}, "read-only"),
+        ({"etcd_flags": {"log-outputs": ["stderr", "/var/log/etcd.log"]}}, "etcd_data_directory"),
         ({CONTROLLERS: {"cluster-cidr": "10.1.0.0/16"}}, "set cluster_pod_network"),
         ({CONTROLLERS: {"allocate-node-cidrs": False}}, "flannel"),
         ({API_SERVER: {"service-cluster-ip-range": "10.32.0.0/16"}}, "set cluster_service_network"),
@@ -151,3 +154,9 @@ def test_checks_know_what_the_roles_set() -> None:
     assert [
         port for port in _flag_checks.HEALTH_PORTS.values() if f"127.0.0.1:{port}/healthz" not in "".join(texts)
     ] == []
+
+
+@pytest.mark.parametrize("path", ["-", "/dev/stdout", "/srv/audit/api.json"])
+def test_writable_path_is_accepted(path: str) -> None:
+    variables = {API_SERVER: {"audit-log-path": path}, "masters_audit_directory": "/srv/audit"}
+    assert list(_flag_checks.find_problems(inventory(variables))) == []

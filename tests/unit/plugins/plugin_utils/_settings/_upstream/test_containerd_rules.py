@@ -13,18 +13,15 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._upst
 
 
 @pytest.mark.parametrize(
-    ("settings", "remedy"),
+    ("plugins", "remedy"),
     [
-        ({"containerd": {"discard_unpacked_layers": True}}, f"as discard_unpacked_layers in the table {IMAGES}"),
-        ({"containerd": {"default_runtime_name": "nvidia"}}, RUNTIME),
-        ({"max_container_log_line_size": 1}, RUNTIME),
-        ({"sandbox_image": "pause"}, "pinned_images.sandbox"),
-        ({"registry": {"mirrors": {}}}, "container_runtime_registries"),
+        ({SERVER: {"containerd": {"runtimes": {"nvidia": {}}}}}, RUNTIME),
+        ({SERVER: {"systemd_cgroup": True}}, "Remove it"),
+        ({"cri": {"sandbox_image": "pause", "max_concurrent_downloads": 9}}, IMAGES),
     ],
 )
-@pytest.mark.parametrize("table", [SERVER, "cri"])
-def test_former_table_names_the_new_one(table, settings, remedy):
-    [(_what, found)] = _containerd_rules.find_problems({"plugins": {table: settings}})
+def test_ignored_key_gets_a_remedy(plugins, remedy):
+    [(_what, found)] = _containerd_rules.find_problems({"plugins": plugins})
     assert remedy in found
 
 
@@ -33,5 +30,8 @@ def test_former_version_is_refused():
 
 
 def test_version_3_is_accepted():
-    plugins = {SERVER: {"stream_server_port": "0", "cni": None}, IMAGES: {"snapshotter": "native"}}
+    plugins = {
+        SERVER: {"stream_server_port": "0", "max_concurrent_downloads": 9, "systemd_cgroup": None},
+        IMAGES: {"snapshotter": "native"},
+    }
     assert list(_containerd_rules.find_problems({"version": 3, "plugins": plugins})) == []

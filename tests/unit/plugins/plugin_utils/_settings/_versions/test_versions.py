@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table, _version
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings import _record
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions import _versions
 
-LOW, HIGH = (dict(_version.DEFAULT_VERSIONS[minor].packages) for minor in _component_table.KUBERNETES[-2:])
+LOW, HIGH = (dict(_version.DEFAULT_VERSIONS[minor].packages) for minor in ("1.36", "1.37"))
 ALL = _version.PACKAGES
 
 

@@ -189,7 +189,6 @@ EVIDENCE_WITHOUT_DIGEST = {
     ("etcd", "3.6.18"): "server/go.mod",
     ("etcd", "3.7.5"): "server/go.mod",
     ("kubernetes", "1.36.8"): "go.mod",
-    ("metrics_server", "0.9.2"): "go.mod",
     ("runc", "1.5.4"): "CHANGELOG.md",
     # It has the SHA-256 of the archive for amd64. Upstream uploads the archives of all architectures in one step.
     ("flannel", "0.28.10"): (
@@ -207,6 +206,12 @@ EVIDENCE_WITHOUT_DIGEST = {
     ("crio", "1.36.8"): (
         "https://github.com/marin-orejas/rhel-data-platform/blob/0de602708f587e5acb63fca436eed8b8c019b56f/checks/26-cluster.sh"
     ),
+    # It lists the images of the release, which upstream publishes together with the binaries.
+    ("kubernetes", "1.38.0"): (
+        "https://github.com/kubernetes/k8s.io/blob/ccaa83d6b84f27ec13ffd758b11cc3ffb7e53c88/registry.k8s.io/images/k8s-staging-kubernetes/images.yaml"
+    ),
+    # Only its tag is known, which the manual says. CRI-O has no digests, so a user has to pin it anyway.
+    ("crio", "1.38.0"): "internal/version/version.go",
     # A test with the official binaries for amd64.
     ("crio", "1.37.3"): (
         "https://github.com/luogangyi/rootpv/blob/44caa78bd6276f1b03f1464533c20c4c0971869b/tests/e2e/results/cri-o-runc-2026-11-16.md"

@@ -19,7 +19,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._records
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._witness._host_report import HostReport
 from tests.unit.plugins.plugin_utils._settings.test_topology import inventory
 
-DEFAULTS = _version.NEWEST.packages
+DEFAULTS = _version.DEFAULT.packages
 
 
 @pytest.fixture(autouse=True)
