@@ -33,7 +33,7 @@
   vars:
     __backup_has_quorum: >-
       {{ lookup('quorate.kubernetes.plan', 'cluster.etcd') | map('extract', hostvars) | selectattr('__restore_read', 'defined') | list | length == 0 }}
-    __backup_drill: run the playbook drill to prove that a backup can be restored.
+    __backup_drill: "prove that a backup can be restored: {{ 'drill' | quorate.kubernetes.call('_common/_command.py:format_playbook') }}"
     __backup_recovery: >-
       if etcd cannot regain its quorum, recover from the surviving members: run the playbook restore with -e restore_from=members. See docs/recover.md.
     __unlock_next: ["{{ __backup_drill if __backup_has_quorum else __backup_recovery }}"]

@@ -57,7 +57,7 @@ def _build_loop_item(turn: _steps.Turn, *, is_for_all: bool) -> dict[str, Any]:
         **step_tasks,
         "name": turn.step.name,
         "title": turn.title,
-        "is_once": bool(turn.step.once),
+        "is_routine": turn.is_routine,
         "instance": turn.step.instance,
         "hook": turn.step.hook,
         "hook_step": turn.step.hook_step,

@@ -80,8 +80,7 @@ class QuietOutput(_progress_output.ProgressOutput):
             self._announce(line)
 
     def _announce_step(self, step: Mapping[str, Any]) -> None:
-        """Steps that work once for the cluster are in most runs, and mostly change nothing."""
-        if not (step["is_once"] or self._has_batches or _progress_output.is_check()):
+        if not (step["is_routine"] or self._has_batches or _progress_output.is_check()):
             self._announce(_run_report.describe_step(self._step, seconds=self._seconds))
 
     def _announce(self, line: str, *, color: str = "COLOR_HIGHLIGHT") -> None:

@@ -103,7 +103,7 @@ def _suggest_after_build(
     steps = []
     kubeconfigs = [change.name for change in changes if change.kind == "kubeconfig"]
     if kubeconfigs:
-        steps.append(f"Use the cluster with kubectl: export KUBECONFIG={shlex.quote(kubeconfigs[0])}")
+        steps.append(f"Use the new cluster with kubectl: export KUBECONFIG={shlex.quote(kubeconfigs[0])}")
     steps.append(f"Test it with pods: {_command.format_playbook('smoke_test')}")
     return steps + _suggest_timers(topology, task_vars)
 

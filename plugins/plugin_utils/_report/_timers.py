@@ -128,7 +128,7 @@ def describe_renewal(timer: str | None, *, remedy: str, seconds_left: float, end
 
 def describe_backup(timer: str | None, *, members_upload: bool, remedy: str) -> str:
     if timer:
-        return f"the timer {timer} takes them off the hosts"
+        return f"the timer {timer} makes them"
     if members_upload:
         return f"the etcd members upload their snapshots, but no timer on this control node runs backup: {remedy}"
-    return f"no timer on this control node takes them off the hosts: {remedy}"
+    return f"this control node makes none by itself. To schedule them: {remedy}"

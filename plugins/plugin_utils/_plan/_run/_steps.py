@@ -95,6 +95,11 @@ class Turn:
     only_compares: bool = False
 
     @property
+    def is_routine(self) -> bool:
+        """Whether it only looks at hosts, or works once for the cluster. Most runs have such steps, with no effect."""
+        return self.only_compares or bool(self.step.once) or self.step.name.startswith(("Compare ", "Observe "))
+
+    @property
     def title(self) -> str:
         if self.only_compares:
             return f"{self.step.name}, in check mode"

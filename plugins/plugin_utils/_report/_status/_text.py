@@ -65,7 +65,7 @@ def format_last_drill(report: StatusReport) -> str:
     drill = report["last_passed_drill"]
     if not drill:
         # There may have been one. After a restore, new hosts have no record of it, and a run may be unable to read it.
-        return "none is known; the playbook drill tests the latest backup"
+        return "none is known"
     return f"{format_time(drill['time'])}, with {drill['snapshot']}"
 
 
@@ -122,7 +122,8 @@ def format_lines(report: StatusReport, *, commands: _command.Commands) -> list[t
     if unchecked:
         lines.append((UNKNOWN, f"{SYMBOLS[UNKNOWN]} {unchecked}"))
     lines.extend(("", f"  {line}") for line in _format_schedules(report, commands))
-    lines.append(("", f"  Last passed drill: {format_last_drill(report)}"))
+    advice = "" if report["last_passed_drill"] else f". To test the latest backup: {commands.format_playbook('drill')}"
+    lines.append(("", f"  Last passed drill: {format_last_drill(report)}{advice}"))
     lines.extend(("", f"  Note: {note['what']}.") for note in report["notes"])
     return lines
 

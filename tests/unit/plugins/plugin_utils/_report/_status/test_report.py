@@ -38,7 +38,7 @@ def test_healthy_cluster_needs_five_lines() -> None:
         "HEALTHY  production  1.37.1  3 masters, 3 workers",
         "√ API, etcd, nodes, network, DNS, admission, workloads, load balancers, certificates, keys, backups, versions, hosts, inventory",
         "  Certificates: valid until 2027-08-03 08:00 UTC; the timer renew renews them",
-        "  Backups: the timer save takes them off the hosts",
+        "  Backups: the timer save makes them",
         "  Last passed drill: 2027-01-14 08:00 UTC, with 20270114T000000Z.db",
     ]
 
@@ -80,8 +80,8 @@ def test_problems_come_with_commands() -> None:
         "? not checked: network, DNS, load balancers, keys, versions; the units and files on m3",
         "  Certificates: valid until 2027-02-05 20:00 UTC; no timer on this control node renews them: "
         "ansible-playbook quorate.kubernetes.schedule_renewal --become",
-        "  Backups: no timer on this control node takes them off the hosts: ansible-playbook quorate.kubernetes.schedule_backup --become",
-        "  Last passed drill: none is known; the playbook drill tests the latest backup",
+        "  Backups: this control node makes none by itself. To schedule them: ansible-playbook quorate.kubernetes.schedule_backup --become",
+        "  Last passed drill: none is known. To test the latest backup: ansible-playbook quorate.kubernetes.drill",
     ]
 
 
