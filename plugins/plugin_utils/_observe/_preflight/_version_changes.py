@@ -56,6 +56,9 @@ def check(facts: PreflightFacts) -> Iterator[Finding]:
         if name in facts.rebuilds_runtime:
             # All its pods end anyway, and no upgrade could drain it before the rebuild.
             kinds &= CONTROL_PLANE_KINDS
+        if facts.upgrades:
+            # The begin and the rollback of a trial exchange the control plane, and keep all other versions.
+            kinds.discard("master")
         changes_by_host[name] = list_changes(topology, facts.observations[name], kinds=kinds)
 
     hosts_by_change: dict[PackageChange, list[str]] = {}

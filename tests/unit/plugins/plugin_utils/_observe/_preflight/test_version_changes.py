@@ -113,6 +113,23 @@ def test_what_no_upgrade_would_change_is_not_refused(program):
     assert find_options(build_topology(wanted), observation) is None
 
 
+@pytest.mark.parametrize(
+    ("trial", "running"),
+    [
+        ({"request": _trial.BEGIN, "version": NEXT_MINOR}, RUNNING["kubernetes"]),
+        ({"request": _trial.ROLLBACK}, NEXT_MINOR),
+    ],
+    ids=["begin", "rollback"],
+)
+def test_trial_frees_only_the_control_plane(trial, running):
+    observation = observe(**dict.fromkeys(_trial.COMPONENTS, running))
+    trial = {**trial, "emulated": "1.36"}
+    assert find_options(build_topology({}, trial=trial), observation, upgrades=True) is None
+    assert find_options(build_topology({}, trial=trial), observation) is not None
+    for package in ("containerd", "etcd"):
+        assert find_options(build_topology(raise_patch(package), trial=trial), observation, upgrades=True) is not None
+
+
 def test_rebuilt_runtime_frees_the_node_but_not_its_control_plane():
     assert find_options(build_topology(raise_patch("containerd")), rebuilds_runtime=["m1"]) is None
     assert find_options(build_topology(raise_patch("etcd")), rebuilds_runtime=["m1"]) == ["upgrade_only=etcd"]
