@@ -60,9 +60,8 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..module_utils import _diff, _module
-from ..module_utils._host import _polling
+from ..module_utils._host import _dns, _polling
 from ..module_utils._kubernetes import _client, _restored_plan
-from ..module_utils._smoke import _dns
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

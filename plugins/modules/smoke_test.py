@@ -102,8 +102,9 @@ import dataclasses
 from typing import Any
 
 from ..module_utils import _module
+from ..module_utils._host import _dns
 from ..module_utils._kubernetes import _client
-from ..module_utils._smoke import _checks, _dns, _model
+from ..module_utils._smoke import _checks, _model
 
 ARGUMENT_SPEC: dict[str, dict[str, Any]] = {
     **_client.API_OPTIONS,

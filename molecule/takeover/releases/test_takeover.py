@@ -203,7 +203,11 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
     with assert_available(built.api, addresses, through="m1", servers=["m1"]):
         assert_ok(built.run("site", f"--extra-vars={same_settings}", inventory=inventory))
     after = read_main_pids(hosts)
-    assert {name: {unit: after[name][unit] for unit in units} for name, units in processes.items()} == processes
+    restarted = {
+        (name, unit) for name, units in processes.items() for unit in units if after[name][unit] != units[unit]
+    }
+    # The taint of a master moves from a flag into the file.
+    assert restarted <= {("m1", "kubelet.service")}
     assert after["m1"].keys() == processes["m1"].keys() | {"pod-firewall.service", "pod-source-check.service"}
     for name, units in processes.items():
         limits = run_command(hosts[name], f"systemctl show --value --property=StartLimitIntervalUSec {' '.join(units)}")

@@ -12,8 +12,7 @@ from __future__ import annotations
 import os
 import re
 
-from .._smoke import _dns
-from . import _files
+from . import _dns, _files
 
 POD_FILE = "/etc/kubernetes/kubelet/resolv.conf"
 """The copy that kubelet gets if a domain has to be left out."""

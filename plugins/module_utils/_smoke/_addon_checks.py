@@ -8,10 +8,11 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Collection, Sequence
 
+from .._host import _dns
 from .._kubernetes import _client
 from .._kubernetes._model import KubernetesObject
 from .._problem import ERROR, Finding, to_one_line
-from . import _cluster, _dns, _node_findings, _objects, _web
+from . import _cluster, _node_findings, _objects, _web
 from ._model import CheckOutcome
 from ._objects import BALANCED, READER, WRITER
 

@@ -16,10 +16,11 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple, TypeVar
 
+from .._host import _dns
 from .._kubernetes import _client, _readiness
 from .._kubernetes._model import KubernetesObject
 from .._problem import ERROR, Finding, format_count, show_hosts, to_one_line
-from . import _addon_checks, _cluster, _dns, _network_findings, _node_findings, _objects, _scheduler_findings
+from . import _addon_checks, _cluster, _network_findings, _node_findings, _objects, _scheduler_findings
 from ._model import LARGE, TCP, UDP, CheckOutcome, merge_findings
 from ._network_findings import NetworkPath
 from ._objects import CLIENT, ROLLING, SERVER, build_pod_name

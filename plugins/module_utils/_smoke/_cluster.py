@@ -9,11 +9,11 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
-from .._host import _host
+from .._host import _dns, _host
 from .._kubernetes import _client
 from .._kubernetes._model import KubernetesObject
 from .._kubernetes._volumes import VOLUMES
-from . import _dns, _objects
+from . import _objects
 
 MANAGER = "quorate-smoke-test"
 POLL_SECONDS = 0.5

@@ -180,8 +180,11 @@ def judge_service_from_host(master: str, error: str) -> list[Finding]:
 
 def judge_search_domains(nodes: Iterable[str]) -> list[Finding]:
     """Return the finding for the nodes whose pods get an address for any name."""
-    what = "its pods get a wrong address for external names, because a search domain of the host has a wildcard record"
-    remedy = "Set workers_drop_wildcard_search: true, and run site. See docs/network.md#search-domains-with-a-wildcard."
+    what = "its pods get a wrong address for external names"
+    remedy = (
+        "A search domain of the host has a wildcard record. Set workers_drop_wildcard_search: true, and run site. "
+        "See docs/network.md#search-domains-with-a-wildcard."
+    )
     return merge_findings([Finding(ERROR, what, remedy, (node,)) for node in nodes])
 
 

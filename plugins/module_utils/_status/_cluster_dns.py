@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
+from .._host import _dns
 from .._kubernetes._model import KubernetesObject
-from .._smoke import _dns
 from . import _reader
 from ._model import OTHER_ADDRESS, SILENT, Symptom, format_name, get_creation_time, get_field, is_terminating
 from ._reader import Listing, ProbeContext

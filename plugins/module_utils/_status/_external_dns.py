@@ -14,7 +14,7 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
-from .._smoke import _dns
+from .._host import _dns
 from . import _cluster_dns, _reader
 from ._model import Symptom, get_field
 from ._reader import Listing, ProbeContext

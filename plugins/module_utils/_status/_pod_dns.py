@@ -15,9 +15,8 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from .._components import _kubelet_settings
-from .._host import _network, _system
+from .._host import _dns, _network, _system
 from .._node_network import _pods
-from .._smoke import _dns
 
 if TYPE_CHECKING:
     from .._host_observation import Dns, DnsLookup

@@ -8,7 +8,7 @@ import subprocess
 import jinja2
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _dns
 from tests.integration.smoke.test_coredns import unpack
 from tests.unit.plugins.plugin_utils._settings.test_topology import fact
 

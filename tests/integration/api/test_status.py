@@ -23,8 +23,8 @@ import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _dns
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client, _node_plan
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status import (
     _cluster_dns,
     _latency,

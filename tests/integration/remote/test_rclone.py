@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import os
 import re
+import runpy
 import shutil
 import subprocess
+import sys
 
 import pytest
 
@@ -23,6 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._remote.
 from tests.cluster.ssh import free_port, is_listening
 from tests.cluster.wait import wait_until
 from tests.manual.bucket import read_team_policy
+from tests.manual.pages import ROOT
 from tests.s3_server import create_key, s3_server
 
 PASSWORD = "correct-horse-battery-staple"  # it could be Base64, as an obscured one is
@@ -321,6 +324,29 @@ def test_member_refuses_an_unknown_sftp_server(sftp):
     refused = list_as_member(without(settings, "known_hosts_file"))
     assert re.search(rb"known_hosts|key is unknown", refused.stderr)
     assert (refused.returncode != 0, list_as_member(settings).returncode) == (True, 0)
+
+
+@pytest.mark.usefixtures("each_rclone")
+def test_member_that_knows_one_host_key(sftp, monkeypatch):
+    folder, settings = sftp
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    script = runpy.run_path(str(ROOT / "roles/etcd/files/upload_snapshot.py"))
+    environment = _rclone.build_host_environment(
+        _options.normalize({**settings, "known_hosts_file": str(folder / "one")})
+    )
+    config = {"environment": environment, "destination": "quorate:/", "secrets": []}
+    if "host_key_algorithms" in _options.find_backend(settings, _rclone.list_backends()).options:
+        assert script["connect"](config)[1] == {}
+    else:
+        with pytest.raises(script["UploadError"], match="key mismatch"):
+            script["connect"](config)
+
+
+@pytest.mark.parametrize("is_known", [True, False])
+def test_host_keys_replace_the_known_hosts_only_if_rclone_knows_them(is_known, monkeypatch):
+    monkeypatch.setattr(_rclone, "_knows_host_keys", lambda: is_known)
+    environment = _rclone.build_environment("/", {"type": "sftp", "host": "127.0.0.1", "host_keys": "ssh-ed25519 AAAA"})
+    assert ("RCLONE_CONFIG_QUORATE_KNOWN_HOSTS_FILE" in environment) != is_known
 
 
 @pytest.mark.long

@@ -15,7 +15,8 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.lab import paths, platform
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _cluster, _dns, _objects, _web
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _dns
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _cluster, _objects, _web
 
 SERVER, CLIENT, DNS, NOBODY, AT_HOME = (f"127.77.0.{number}" for number in (1, 2, 3, 4, 5))
 # The search domain that a client has from its host.

@@ -25,3 +25,8 @@ def test_order_of_changes(tmp_path):
 
     entries = [line.removeprefix("- ") for line in lines if line.startswith("- ")]
     assert entries == ["run `site`", "first", "second", "newer", "older"]
+
+
+def test_cell_of_a_table_may_have_several_lines():
+    table = "Steps:\n\n.. list-table::\n\n  * - If\n    - Then\n  * - a run\n    - it fails - but\n      only once\n"
+    assert "  | a run | it fails - but only once |" in changelog._render_entry(table).splitlines()

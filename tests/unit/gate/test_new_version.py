@@ -37,7 +37,9 @@ def test_a_new_minor_version_takes_no_package_back() -> None:
     ("changes", "expected"),
     [
         pytest.param({}, [], id="defaults"),
-        pytest.param({"kubernetes": f"{NEWEST['kubernetes']}00"}, ["kubernetes gets"], id="patch"),
+        pytest.param(
+            {"kubernetes": f"{_version.parse(NEWEST['kubernetes']).minor_version}.100"}, ["kubernetes gets"], id="patch"
+        ),
         pytest.param(
             {"kubernetes": f"{NEXT}.0"},
             ["KUBERNETES", "kubernetes gets", "etcd gets", "coredns gets", "crio gets"],

@@ -188,7 +188,9 @@ def test_the_newest_lock_of_the_next_minor_version_is_tried(
     for name in (CURRENT["kubernetes"], *(f"{versions.NEXT_MINOR}.{patch}" for patch in locked)):
         (tmp_path / "kubernetes" / name).mkdir(parents=True)
     monkeypatch.setattr(versions, "LOCKS", tmp_path)
-    assert versions.whole_range()[-1] == (f"{versions.NEXT_MINOR}.{newest}" if newest else CURRENT["kubernetes"])
+    assert versions.whole_range()[-1] == (
+        f"{versions.NEXT_MINOR}.{newest}" if newest else versions.NEWEST["kubernetes"]
+    )
     assert {
         version for name, version in packages_to_build({"kubernetes": versions.whole_range()}) if name == "etcd"
     } == {*ETCD.values()}

@@ -194,10 +194,10 @@ def test_healthy_cluster(status: Status) -> None:
 def test_unreachable_hosts_are_findings(status: Status) -> None:
     code, output = status.run({"m1 host_facts": [None], "m2 cluster_info": [cluster("m1")]})
     assert code == 2, output
-    assert (
-        "etcd          m1 is unreachable; no further member may fail\n                try: ssh 192.0.2.1 systemctl --failed\n"
-        in output
-    )
+    _before, after = output.split("etcd          m1 is unreachable; no further member may fail\n", 1)
+    hint = after.splitlines()[0].strip()
+    assert hint.startswith("try: ansible -i ")
+    assert hint.endswith(" m1 -m shell -a 'systemctl --failed'")
     assert "kubernetes is broken" in output
     assert "m2 cluster_info" in status.calls
 

@@ -209,7 +209,11 @@ def test_run_restarts_only_changed_scripts_and_adds_the_pod_firewall_in_a_cluste
     assert {host for host, module, _arguments in run.calls if module == "timer"} <= set(cluster.groups["masters"])
     assert [given for _host, module, given in run.calls if module == "node" and given.get("state") == "drained"] == []
     after = read_components(cluster)
-    assert {component for (name, component), unit in components.items() if after[name, component] != unit} == restarted
+    changed = {key for key, unit in components.items() if after[key] != unit}
+    # Their taint moves from a flag into the file.
+    with_taints = {(name, "kubelet") for name in cluster.groups["masters"]}
+    assert with_taints <= changed
+    assert {component for _name, component in changed - with_taints} == restarted
     nodes = {**cluster.groups["masters"], **cluster.groups["workers"]}
     assert after.keys() - components.keys() == {
         (name, unit) for name in nodes for unit in ("pod-firewall", "pod-source-check")

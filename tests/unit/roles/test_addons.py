@@ -212,5 +212,4 @@ def test_add_ons_run_without_privileges(template: str) -> None:
         "readOnlyRootFilesystem": True,
         "capabilities": {"drop": ["ALL"]},
     }
-    is_named_exception = template == "metrics-server.yml.j2"  # SECURITY.md says that its tag is pulled
-    assert ("@sha256:" in container["image"]) != is_named_exception
+    assert "@sha256:" in container["image"]

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils._host import _dns
 from ....module_utils._host_observation import Dns
 from ....module_utils._problem import ERROR, WARNING, Finding, Severity, show_hosts
-from ....module_utils._smoke import _dns
 from ....module_utils._status import _cluster_dns
 from ....module_utils._status import _model as _probes
 from . import _symptoms

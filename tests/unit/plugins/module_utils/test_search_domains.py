@@ -8,8 +8,7 @@ import threading
 
 import pytest
 
-from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _search_domains
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _dns
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _dns, _search_domains
 
 SERVER = "nameserver 127.0.0.1\n"
 RECORD = struct.pack("!HHHIH4B", 0xC00C, 1, 1, 1, 4, 192, 0, 2, 1)

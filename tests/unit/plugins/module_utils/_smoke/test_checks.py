@@ -8,8 +8,9 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _dns
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _client
-from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _checks, _cluster, _dns, _objects
+from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke import _checks, _cluster, _objects
 from ansible_collections.quorate.kubernetes.plugins.module_utils._smoke._model import CheckOutcome
 
 NODES = ["m1", "m2", "w1"]

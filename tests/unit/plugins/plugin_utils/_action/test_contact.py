@@ -16,7 +16,12 @@ from unittest import mock
 import pytest
 from ansible import constants, errors
 
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import _contact, _host_action, _ssh_login
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action import (
+    _contact,
+    _contact_causes,
+    _host_action,
+    _ssh_login,
+)
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._action._contact_causes import ContactFailure
 
 RECORDED = json.loads((Path(__file__).parent / "fixtures/first_contact.json").read_text(encoding="utf-8"))
@@ -163,3 +168,9 @@ def test_refusal_ends_with_one_report_of_limited_length() -> None:
     assert message.count(_contact.HEADING) == 1
     assert "      ssh w0" in message.splitlines()
     assert len(message.splitlines()) < 40
+
+
+def test_old_python_names_the_version_that_ansible_needs():
+    error = "Ansible requires Python 3.10 or newer on the target. Current version: 3.9.21"
+    failure = _contact_causes.explain(error, read_login=lambda: _ssh_login.Login("m1"))
+    assert "Python 3.10 or later" in failure.remedy

@@ -644,3 +644,10 @@ def test_reads_of_variables_grow_with_the_hosts_and_not_with_their_square(monkey
 
     monkeypatch.setattr(Inventory, "get_variable", record)
     assert count_reads(200) <= 10 * count_reads(20)
+
+
+def test_both_addresses_of_a_node_with_a_public_address_may_send_vxlan() -> None:
+    groups = {"masters": ["m1"], "workers": ["w1"]}
+    assert fact(groups)["network"]["tunnel_addresses"] == []
+    topology = fact(groups, hosts={"w1": {"flannel_flags": {"public-ip": "203.0.113.7"}}})
+    assert set(topology["network"]["tunnel_addresses"]) == {"203.0.113.7", topology["hosts"]["w1"]["address"]}

@@ -9,6 +9,7 @@ from typing import Any
 from unittest import mock
 
 import pytest
+from ansible.template import Templar, trust_as_template
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._host import _units
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._report._status import _status_step
@@ -133,3 +134,10 @@ def test_authorities_rotations_and_snapshots_of_the_control_node(run: Run) -> No
     assert result["report"]["last_snapshot"] == "2026-01-01T00:00:00Z"
     commands = [one["command"] for one in result["report"]["findings"]]
     assert "ansible-playbook quorate.kubernetes.rotate_ca -e rotate_only=etcd" in commands
+
+
+def test_leader_election_that_an_expression_turns_off() -> None:
+    flags = {"leader-elect": trust_as_template("{{ 1 > 2 }}")}
+    task_vars = {"cluster_topology": TOPOLOGY, "hostvars": {"m1": {"masters_controller_manager_flags": flags}}}
+    master = _status_step._MachineSettingsReader(Templar(), task_vars).read_host("m1")
+    assert _status_step.find_disabled_elections(master.values) == ("kube-controller-manager",)

@@ -35,6 +35,9 @@ OLD, NEW = (3, 6), (3, 7)
         pytest.param({"strict-reconfig-check": False}, NEW, "stays on", id="strict reconfiguration check disabled"),
         pytest.param({"strict-reconfig-check": True}, NEW, "", id="strict reconfiguration check enabled"),
         pytest.param({"force-new-cluster": True}, NEW, "--force-new-cluster is refused", id="force a new cluster"),
+        pytest.param(
+            {"listen-client-http-urls": "https://127.0.0.1:2384"}, NEW, "only gRPC", id="HTTP on another port"
+        ),
         pytest.param({"unsafe-no-fsync": "true"}, NEW, "--unsafe-no-fsync is refused", id="no fsync"),
         pytest.param({"unsafe-no-fsync": False}, NEW, "", id="fsync"),
         pytest.param({"wal-dir": "/x"}, NEW, "set the variable etcd_log_directory", id="flag with its own variable"),

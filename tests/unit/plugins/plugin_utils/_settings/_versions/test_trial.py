@@ -6,6 +6,7 @@ from unittest import mock
 
 import pytest
 
+from ansible_collections.quorate.kubernetes.plugins.module_utils import _version
 from ansible_collections.quorate.kubernetes.plugins.module_utils._kubernetes import _api_servers
 from ansible_collections.quorate.kubernetes.plugins.module_utils._problem import ERROR
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._observe._preflight import _trial_findings, _upgrade
@@ -32,6 +33,7 @@ NONE = {"kubernetes": OLD, "etcd": "3.6.16", "runc": "1.0.0"}
 RUNNING = {**NONE, "kubernetes_trial": NEW}
 ROLLED_BACK = {**NONE, "kubernetes_trial": f"{NEW}+rolled-back"}
 COMPLETED = {**NONE, "kubernetes": NEW, "kubernetes_trial": f"{NEW}+completed"}
+AT_NEWEST = {**NONE, "kubernetes": _version.NEWEST.kubernetes, "etcd": _version.NEWEST.etcd}
 EMULATING = {"version": NEW, "emulated": "1.36", "cause": ""}
 
 
@@ -127,7 +129,7 @@ def test_no_default_is_taken(build, value):
         (NONE, {"upgrade_trial": "1.36.7"}, "next minor"),
         (NONE, {"upgrade_trial": "1.38.0"}, "next minor"),
         (COMPLETED, {"upgrade_trial": NEW, "cluster_version": OLD}, "next minor"),
-        (COMPLETED, {"upgrade_trial": "1.38.0"}, "cluster_accept_unsupported"),
+        (AT_NEWEST, {"upgrade_trial": f"{_version.NEXT_MINOR['kubernetes']}.0"}, "cluster_accept_unsupported"),
         (NONE, {"upgrade_trial": "rollback"}, "no trial"),
         (NONE, {"upgrade_trial": "complete"}, "no trial"),
         (NONE, {"upgrade_trial": NEW, "cluster_version": NEW}, f"Set it to {OLD}"),

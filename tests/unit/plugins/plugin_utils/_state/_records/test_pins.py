@@ -117,9 +117,7 @@ def test_download_errors(artifact: Artifact, origin: DownloadOrigin, known: Pins
 def test_one_error_names_all_files_and_the_solutions() -> None:
     [error] = pins(accepted=["other"]).find_download_errors({PLAIN: upstream(PLAIN), PACKED: upstream(PACKED)})
     assert ": plain/1/amd64/tool, packed/1/amd64/tool. " in error
-    assert (
-        "  ansible-playbook -i INVENTORY quorate.kubernetes.pin -e pin_versions=packed=1,plain=1" in error.splitlines()
-    )
+    assert "  ansible-playbook quorate.kubernetes.pin -e pin_versions=packed=1,plain=1" in error.splitlines()
     for solution in ("SHA-256 of each file to /i/lock", "artifacts_accept_unpinned: [other, packed=1, plain=1]"):
         assert solution in error
 
