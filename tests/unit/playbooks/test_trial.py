@@ -104,7 +104,7 @@ def test_killed_completion_can_only_be_repeated(cluster):
     assert cluster.host("m2").version("kubelet") == NEW
 
 
-def test_lost_masters_get_the_new_version_once_the_record_of_the_trial_is_corrected(cluster):
+def test_lost_masters_get_the_new_version_once_the_record_of_the_trial_is_corrected(cluster, tmp_path):
     cluster.allow_backups()
     cluster.variables["cluster_version"] = NEW
     cluster.playbook("backup").ok()
@@ -113,6 +113,12 @@ def test_lost_masters_get_the_new_version_once_the_record_of_the_trial_is_correc
     outdated = (cluster.folder / "record-of-the-trial").read_text()
     (cluster.inventory / RECORD).write_text(outdated)
     options = "--extra-vars=restore_snapshot=latest restore_confirmed=kubernetes"
+    with_archive = cluster.copy(tmp_path / "with_archive")
+    with_archive.playbook("restore", options).ok()
+    assert control_planes(with_archive) == {(NEW, "")}
+
+    [archive] = cluster.inventory.glob("snapshots/*.pki.vault")
+    archive.unlink()
     run = cluster.playbook("restore", options)
     assert (run.code, run.changed, "#restore-with-an-outdated-record" in run.output) == (2, [], True)
 
