@@ -462,7 +462,7 @@ def checkout(tmp_path, gpg):
     return Checkout(tmp_path, gpg.keys)
 
 
-def test_command_of_the_refusal_lets_the_run_go_on(servers, gpg, checkout):
+def test_command_of_the_refusal_lets_the_run_go_on(servers, gpg, checkout, monkeypatch):
     servers.sign_runc(gpg)
     older = _revision.advance(f"# Ours\n{'a' * 64}  etcd/3.6.0/amd64/etcd\n")
     checkout.file.write_text(older)
@@ -470,6 +470,8 @@ def test_command_of_the_refusal_lets_the_run_go_on(servers, gpg, checkout):
         checkout.fetch("kubernetes", "runc", "flannel")
     [command] = [shlex.split(line) for line in str(refusal.value).splitlines() if "ansible-playbook" in line]
 
+    # The refusal came from no run, so its command relies on the configured inventory.
+    monkeypatch.setenv("ANSIBLE_INVENTORY", "inventory/hosts.yml")
     code, output = checkout.run(*command[1:])
 
     assert (code, "changed=1" in output) == (0, True), output
