@@ -12,13 +12,11 @@ import dataclasses
 from collections.abc import Mapping
 from typing import Any
 
-from ansible.plugins.action import ActionBase
-
 from ...module_utils import _version
 from ...module_utils._artifacts import _plan
 from ...module_utils._host_observation import Observation
 from .._common._facts._cluster_topology import Topology
-from .._common._run_files import _run_folder
+from .._common._run_files import _run_folder, _vaulted
 from .._settings._versions import _trial, _versions
 from .._settings._versions._versions import KUBERNETES
 from ._artifacts._run_memory import RequestCache
@@ -66,11 +64,11 @@ def _expand_trial(
     return tuple(artifact for artifact in artifacts if artifact.file in _trial.COMPONENTS)
 
 
-def build_resolver(action: ActionBase, settings: Mapping[str, Any], *, host: str, check: bool) -> ArtifactResolver:
+def build_resolver(settings: Mapping[str, Any], *, host: str, check: bool) -> ArtifactResolver:
     """Build the resolver that finds, downloads and verifies files for a host."""
     # Ansible creates this directory for each run, and deletes it at the end.
     memory = RequestCache(str(_run_folder.path("artifacts")), host=host)
-    return ArtifactResolver(settings, check=check, progress=action._display.detail, memory=memory)
+    return ArtifactResolver(settings, check=check, progress=_vaulted.HidingDisplay().detail, memory=memory)
 
 
 def list_image_archives(topology: Topology, *, host: str, further: bool = False) -> list[str]:

@@ -40,7 +40,7 @@ def fetch(action: ActionBase, task_vars: Mapping[str, Any], package: str) -> Pat
             f"artifacts_extra gives {package} {len(wanted)} files, but it must have one. Change only its url there."
         )
     resolver = _binaries.build_resolver(
-        action, settings, host=task_vars["inventory_hostname"], check=bool(action._task.check_mode)
+        settings, host=task_vars["inventory_hostname"], check=bool(action._task.check_mode)
     )
     files = resolver.resolve(wanted, everything=everything, observed={})
     return Path(files[0].source)

@@ -30,13 +30,11 @@ NEW = {"addons_ingress": True, "cluster_versions": {"gateway_api": "1.6.99", "tr
 # It stands for the step addons, which needs a cluster.
 ACTION = """
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._run_files import _vaulted
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._define import _crd_files
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._bundle import _bundle_needs
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
-        self._display = _vaulted.HidingDisplay()
         if self._task.args:
             needs = _bundle_needs.collect_needs(self._templar, task_vars, architectures=["amd64", "arm64"], versions=[])
             return {"msg": sorted({name for need in needs for name in need.names()})}

@@ -48,7 +48,7 @@ def _install_missing(task: _host_action.HostAction, settings: dict[str, Any], re
     observation = _observation.get_current(task.variables)
     wanted, everything = _binaries.expand(settings, observation)
     check = task.check_mode or settings["state"] == "observed"
-    resolver = _binaries.build_resolver(task, settings, host=task.variables.get("inventory_hostname", ""), check=check)
+    resolver = _binaries.build_resolver(settings, host=task.variables.get("inventory_hostname", ""), check=check)
     observed = observation.get("artifacts")
     if observed is None:
         observed = _observe_host(task, settings, wanted, _plan.list_links(wanted, settings["links"]), result)
@@ -138,7 +138,7 @@ def _fetch(
 ) -> list[PinnedArtifact]:
     """Download files to the control node."""
     host = task.variables.get("inventory_hostname", "")
-    resolver = _binaries.build_resolver(task, {**installation.settings, "delivery": "push"}, host=host, check=False)
+    resolver = _binaries.build_resolver({**installation.settings, "delivery": "push"}, host=host, check=False)
     # The plan has these files, so none is optional any more.
     wanted = [dataclasses.replace(entry.artifact, optional=False) for entry in files]
     return resolver.resolve(wanted, everything=everything, observed={})

@@ -158,7 +158,7 @@ def _fetch_artifacts(task: _base.Action, needs: Sequence[Need]) -> dict[str, Bun
     files: dict[str, BundleFile] = {}
     problems: list[str] = []
     for need in needs:
-        resolver = _binaries.build_resolver(task, need.settings, host="bundle", check=task.check_mode)
+        resolver = _binaries.build_resolver(need.settings, host="bundle", check=task.check_mode)
         try:
             pinned = resolver.resolve(need.files, everything=need.everything, observed={})
         except ArtifactError as error:

@@ -199,7 +199,7 @@ def _send_etcd(task: _host_action.HostAction, host: str) -> str:
     settings.update(packages={"etcd": settings["packages"]["etcd"]}, architecture=architecture)
     wanted, everything = _binaries.expand(settings, {})
     wanted = tuple(artifact for artifact in wanted if artifact.file == "etcd")
-    resolver = _binaries.build_resolver(task, settings, host=host, check=task.check_mode)
+    resolver = _binaries.build_resolver(settings, host=host, check=task.check_mode)
     [binary] = resolver.resolve(wanted, everything=everything, observed={})
     if not Path(binary.source).is_file():
         raise RestoreError(

@@ -166,7 +166,7 @@ class PoolRenderer:
         # A machine does not join if one download fails, and the revision must not depend on whether a server answers.
         wanted = tuple(artifact for artifact in wanted if not artifact.optional)
         is_check = bool(self._action._task.check_mode)
-        resolver = _binaries.build_resolver(self._action, settings, host=_stand_in.HOST, check=is_check)
+        resolver = _binaries.build_resolver(settings, host=_stand_in.HOST, check=is_check)
         files = []
         for pinned in resolver.resolve(wanted, everything=wanted, observed={}):
             artifact = pinned.artifact

@@ -261,7 +261,7 @@ class WorkerDefinition:
         settings = self._artifacts
         wanted, everything = _binaries.expand(settings, observation)
         is_check = bool(self._action._task.check_mode)
-        resolver = _binaries.build_resolver(self._action, settings, host=_stand_in.HOST, check=is_check)
+        resolver = _binaries.build_resolver(settings, host=_stand_in.HOST, check=is_check)
         files = resolver.resolve(wanted, everything=everything, observed=observed)
         missing_files = _artifacts_plan.find_missing_files(files, observed)
         links = _artifacts_plan.list_links((file.artifact for file in files), settings["links"])
