@@ -4,6 +4,7 @@ is_other_project: false
 use_fqcn: true
 changelog_filename_template: ../CHANGELOG.md
 changelog_filename_version_depth: 0
+changelog_nice_yaml: true
 changes_file: changelog.yaml
 changes_format: combined
 keep_fragments: false

@@ -7,6 +7,7 @@ Users of a clone need the unreleased changes too, in a file that they can read a
 from __future__ import annotations
 
 import re
+import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -15,6 +16,8 @@ import yaml
 from packaging.version import Version
 
 HEADER = "# Changelog\n\n<!-- make docs writes this file from changelogs/. -->"
+# The directive ends before the first line that is not indented.
+LIST_TABLE = re.compile(r"(?m)^\.\. list-table::\n(?:(?: .*)?\n)*")
 
 
 def render(directory: Path) -> str:
@@ -42,18 +45,20 @@ def _render_sections(fragments: Sequence[Mapping[str, Any]], config: Mapping[str
         entries = [entry for fragment in fragments for entry in fragment.get(section, [])]
         if entries:
             yield f"### {title}"
-            yield "\n".join(_render_entry(entry) for entry in entries)
+            yield "\n".join(_render_entry(entry) for entry in entries).rstrip()
 
 
 def _render_entry(entry: str) -> str:
-    """One item of a list. It may end with a list-table of reStructuredText, which antsibull-changelog renders too."""
-    text, _directive, table = entry.partition(".. list-table::")
-    item = f"- {' '.join(text.split())}"
-    if not table:
-        return item
-    heading, *rows = (_split_cells(row) for row in table.split("* - ")[1:])
-    lines = [f"  | {' | '.join(cells)} |" for cells in (heading, ["---"] * len(heading), *rows)]
-    return "\n".join([item, "", *lines, ""])
+    """One item of a list. It keeps its lines, so it can have paragraphs and a list of its own."""
+    text = LIST_TABLE.sub(_render_table, entry.strip() + "\n").strip()
+    item = "- " + textwrap.indent(text, "  ").lstrip()
+    return f"{item}\n" if "\n\n" in item else item
+
+
+def _render_table(directive: re.Match[str]) -> str:
+    """antsibull-changelog renders a list-table of reStructuredText too."""
+    heading, *rows = (_split_cells(row) for row in re.split(r"(?m)^ +\* - ", directive[0])[1:])
+    return "".join(f"| {' | '.join(cells)} |\n" for cells in (heading, ["---"] * len(heading), *rows)) + "\n"
 
 
 def _split_cells(row: str) -> list[str]:
