@@ -24,11 +24,9 @@ PROCESSES ?=
 MINUTES ?= 60
 SKIP ?=
 SEED ?=
-# Where the scenario journey installs the collection from: package or git.
-INSTALL ?= package
-# The versions of ansible-core for the target playbook-tests: oldest, all, or a list such as "2.19 2.20".
-ANSIBLE ?= $(if $(QUORATE_TEST_SHORT),oldest,all)
-# The tests of that target. `make test-lab` takes only those that run the plays of site, heal and status from end to end.
+# The versions of ansible-core for the targets playbook-tests, interface-tests and older-sanity: oldest, all, or a list such as "2.19 2.20".
+ANSIBLE ?= all
+# The tests of the target playbook-tests. `make test-lab` takes only those that run the plays of site, heal and status from end to end.
 SHORT_PLAYBOOK_TESTS := test_lock.py::test_runs_on_different_workers_go_side_by_side test_status.py::test_healthy_cluster \
     test_status.py::test_unreachable_hosts_are_findings test_heal.py::test_recovered_member_is_removed_from_the_record
 PLAYBOOK_TESTS := $(if $(QUORATE_TEST_SHORT),$(addprefix tests/unit/playbooks/,$(SHORT_PLAYBOOK_TESTS)),tests/unit/playbooks)
@@ -171,12 +169,17 @@ root-tests: integrated-binaries ## the unit tests that need root or a program of
 	tests/gate/as_root.sh -m lab $$files $(BY_FILE) $(ARGS)
 
 .PHONY: playbook-tests
-playbook-tests: ## the unit tests of playbooks with other versions of ansible-core: ANSIBLE=2.19 (default: all)
-	@tests/gate/with_ansible.sh "$(ANSIBLE)" $(PLAYBOOK_TESTS) $(BY_FILE) $(ARGS)
+playbook-tests: ## the unit tests of playbooks that are not long, with other versions of ansible-core: ANSIBLE=2.19 (default: all)
+	@tests/gate/with_ansible.sh "$(if $(QUORATE_TEST_SHORT),oldest,$(ANSIBLE))" pytest -m "not long and not lab" $(PLAYBOOK_TESTS) $(BY_FILE) $(ARGS)
 
 .PHONY: interface-tests
 interface-tests: ## test the private interfaces of ansible-core that the collection needs, with each other version
-	@tests/gate/with_ansible.sh all tests/unit/plugins/plugin_utils/_common/test_ansible.py tests/unit/playbooks/test_vault_origins.py $(ARGS)
+	@tests/gate/with_ansible.sh "$(ANSIBLE)" pytest tests/unit/plugins/plugin_utils/_common/test_ansible.py tests/unit/playbooks/test_vault_origins.py $(ARGS)
+
+# The newest version runs the linters among these tests. Each one has its own rules for modules and their documentation.
+.PHONY: older-sanity
+older-sanity: ## run ansible-test sanity of other versions of ansible-core on what users install: ANSIBLE=2.19 (default: all)
+	@tests/gate/with_ansible.sh "$(ANSIBLE)" tests/gate/ansible_test.sh sanity --venv --skip-test=pylint meta/ playbooks/ plugins/ roles/ $(ARGS)
 
 # `make test-lab` leaves pylint, the lab and the tests to the target lint. It also leaves out import, which loads each file on its own.
 .PHONY: sanity
@@ -230,7 +233,7 @@ molecule: check-test-machine venv ## test whole clusters: SCENARIO=name or tier 
 	$(MAKE) common-binaries
 	$(SCENARIOS) build $$names
 	export QUORATE_TEST_FILES="$(FILE)" QUORATE_TEST_KEPT="$(KEPT)" QUORATE_TEST_RELEASE="$(RELEASE)"
-	QUORATE_TEST_INSTALL=$(INSTALL) tests/gate/molecule.sh $$names
+	tests/gate/molecule.sh $$names
 
 .PHONY: catalog
 catalog: setup ## try popular charts and official files against a real API server: ARGS="cert-manager keda" (default: all)

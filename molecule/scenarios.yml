@@ -26,7 +26,6 @@ default:
 journey:
   tier: long
   binaries: [previous_kubernetes]
-  repeat_with: INSTALL=git FILE=test_journey.py
 
 trial:
   tier: long

@@ -5,6 +5,8 @@ name: tests
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 3 * * 1"
   workflow_dispatch:
 
 permissions:
@@ -28,6 +30,42 @@ jobs:
         with:
           python-version-file: .python-version
       - run: make test
+
+  list-older-versions:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      versions: ${{ steps.list.outputs.versions }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      # The other jobs use the newest one. Each older one gets its oldest Python.
+      - id: list
+        run: |
+          versions=$(grep -v '^#' tests/gate/ansible_versions.txt |
+            jq --raw-input --null-input --compact-output '[inputs | split(" ") | {ansible: .[0] | sub("[.][0-9]+$"; ""), python: .[1]}][1:]')
+          echo "versions=$versions" >>"$GITHUB_OUTPUT"
+
+  older-ansible:
+    needs: list-older-versions
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include: ${{ fromJSON(needs.list-older-versions.outputs.versions) }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: ${{ matrix.python }}
+      - run: make older-sanity interface-tests playbook-tests
+        env:
+          ANSIBLE: ${{ matrix.ansible }}
 
   test-lab:
     runs-on: ubuntu-24.04

@@ -6,7 +6,7 @@
 set -euo pipefail
 
 CHECKS=(sanity importer interface-tests playbook-tests)
-if [ -z "${QUORATE_TEST_SHORT:-}" ]; then CHECKS+=(lint unit); fi
+if [ -z "${QUORATE_TEST_SHORT:-}" ]; then CHECKS+=(lint unit older-sanity); fi
 
 cd "$(dirname "$0")/../.."
 # The checks run beside the scenarios that tolerate a busy machine.
@@ -54,9 +54,6 @@ follow() {
 
 scenario() {
     step "molecule $1" make molecule SCENARIO="$1"
-    local variables
-    read -ra variables < <(python -m tests.gate.scenarios repeat-with "$1")
-    if [ ${#variables[@]} -gt 0 ]; then step "molecule $1, ${variables[*]}" make molecule SCENARIO="$1" "${variables[@]}"; fi
 }
 
 step packages make test-packages

@@ -47,7 +47,9 @@ def summary(results: Sequence[Result], scenarios: Iterable[str], known: Mapping[
     def last_pass(name: str) -> str:
         if name not in known:
             return "has never passed"
-        return f"passed at {time.strftime('%Y-%m-%d %H:%M', time.localtime(known[name].ended))}, in {_minutes(known[name].seconds)}"
+        last = known[name]
+        ended = time.strftime("%Y-%m-%d %H:%M", time.localtime(last.ended))
+        return f"passed at {ended} on {last.commit}, in {_minutes(last.seconds)}"
 
     yield "Ran:" if results else "Nothing was run, because each scenario needs more time. Raise MINUTES."
     yield from (

@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 import json
 import os
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -14,10 +15,11 @@ from lab import paths
 
 @dataclasses.dataclass(frozen=True)
 class Pass:
-    """The last pass of a scenario: its end in seconds since the epoch, and its duration."""
+    """The last pass of a scenario: its end in seconds since the epoch, its duration, and the code that passed."""
 
     ended: float
     seconds: float
+    commit: str
 
 
 def default_path() -> Path:
@@ -29,7 +31,10 @@ def read(path: Path) -> dict[str, Pass]:
     """The passes by scenario. Without a readable file, no scenario counts as passed."""
     try:
         entries = json.loads(path.read_text(encoding="utf-8"))
-        return {name: Pass(float(entry["ended"]), float(entry["seconds"])) for name, entry in entries.items()}
+        return {
+            name: Pass(float(entry["ended"]), float(entry["seconds"]), str(entry["commit"]))
+            for name, entry in entries.items()
+        }
     except FileNotFoundError:
         return {}
     except (AttributeError, KeyError, TypeError, ValueError):
@@ -52,5 +57,12 @@ def is_whole_run() -> bool:
     return os.environ.get("QUORATE_TEST_RELEASE") != "no"
 
 
+def describe_commit() -> str:
+    """Return the commit of the checkout, with -dirty if a file differs from it."""
+    command = ["git", "describe", "--always", "--dirty", "--abbrev=8"]
+    return subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip() or "an unknown commit"
+
+
 if __name__ == "__main__" and is_whole_run():
-    record(default_path(), sys.argv[1], Pass(ended=round(time.time()), seconds=int(sys.argv[2])))
+    latest = Pass(ended=round(time.time()), seconds=int(sys.argv[2]), commit=describe_commit())
+    record(default_path(), sys.argv[1], latest)

@@ -50,7 +50,6 @@ class Scenario:
         long_binaries: those that only its long tests need.
         untimed: it tolerates a busy machine, so the checks may run beside it.
         setup: directories whose tests prepare the cluster, so they also run before a single file. `fresh` always does.
-        repeat_with: variables of make for a second run, in `make test-all`.
     """
 
     name: str
@@ -59,7 +58,6 @@ class Scenario:
     long_binaries: Sequence[str] = ()
     untimed: bool = False
     setup: Sequence[str] = ()
-    repeat_with: str = ""
 
     def list_test_files(self) -> list[Path]:
         """Return the files that the steps `verify` run, in the order of the steps."""
@@ -127,15 +125,13 @@ def build_binaries(scenario: Scenario) -> None:
 def run_command(command: str, scenario: Scenario) -> None:
     if command == "build":
         build_binaries(scenario)
-    elif command == "repeat-with":
-        print(scenario.repeat_with)
     elif command == "list" or scenario.untimed:
         print(scenario.name)
 
 
 def main(arguments: Sequence[str]) -> int:
     parser = argparse.ArgumentParser(prog="python -m tests.gate.scenarios", description=__doc__)
-    parser.add_argument("command", choices=["list", "list-untimed", "repeat-with", "build"])
+    parser.add_argument("command", choices=["list", "list-untimed", "build"])
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"a scenario, or a tier: {', '.join(TIERS)}")
     parser.add_argument("--skip", default="", help="scenarios to leave out")
     parser.add_argument("--files", default="", help="test files that each scenario must have")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Run pytest with other versions of ansible-core than that of .venv. Stop at the first version that fails.
+# Run a command with other versions of ansible-core than that of .venv. Stop at the first version that fails.
 # A version that no Python of this machine can run is left out, or fails with STRICT=yes.
-# usage: with_ansible.sh "all|oldest|VERSION ..." ARGUMENT ...
+# usage: with_ansible.sh "all|oldest|VERSION ..." COMMAND ...
 set -euo pipefail
 
 cd "$(dirname "$0")/../.."
@@ -18,6 +18,6 @@ for version in $versions; do
         continue
     fi
     environment=$(tests/gate/ansible_environment.sh "$version")
-    echo "-- ansible-core $version: pytest ${*:2}"
-    PATH=$environment/bin:$PATH pytest "${@:2}"
+    echo "-- ansible-core $version: ${*:2}"
+    PATH=$environment/bin:$PATH "${@:2}"
 done

@@ -23,11 +23,14 @@ def reader(tmp_path):
 
 
 def test_release_gets_its_changelog_and_a_package_without_tests(reader):
-    version = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["version"]
+    version = "99.0.0"
+    galaxy = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))
+    reader.write("galaxy.yml", yaml.safe_dump({**galaxy, "version": version}))
+    reader.write("changelogs/fragments/next.yml", "bugfixes:\n  - A fault is gone.\n")
     assert "README.md:" in reader.follow("release-find-pages").output
     reader.follow("release-changelog")
     changelog = yaml.safe_load((reader.directory / "changelogs/changelog.yaml").read_text(encoding="utf-8"))
-    assert version in changelog["releases"]
+    assert "A fault is gone." in changelog["releases"][version]["changes"]["bugfixes"]
     assert version in (reader.directory / "CHANGELOG.md").read_text(encoding="utf-8")
     files = reader.replacing({"1.0.0": version}).follow("release-package").output.splitlines()
     assert "playbooks/site.yml" in files

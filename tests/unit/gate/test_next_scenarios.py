@@ -14,7 +14,11 @@ from tests.gate.next_scenarios import Result
 from tests.gate.passes import Pass
 
 ROOT = Path(__file__).resolve().parents[3]
-ALL = {"a": Pass(ended=3, seconds=10), "b": Pass(ended=1, seconds=30), "c": Pass(ended=2, seconds=20)}
+ALL = {
+    "a": Pass(ended=3, seconds=10, commit="3"),
+    "b": Pass(ended=1, seconds=30, commit="1"),
+    "c": Pass(ended=2, seconds=20, commit="2"),
+}
 
 
 @pytest.mark.parametrize(
@@ -25,7 +29,7 @@ ALL = {"a": Pass(ended=3, seconds=10), "b": Pass(ended=1, seconds=30), "c": Pass
         pytest.param(45, ALL, "", "ba", id="a shorter one takes the place of one that does not fit"),
         pytest.param(9, ALL, "", "", id="none fits"),
         pytest.param(11, {}, "", "ab", id="unknown duration begins while time is left"),
-        pytest.param(35, {**ALL, "b": Pass(ended=1, seconds=5)}, "", "b", id="the real duration counts"),
+        pytest.param(35, {**ALL, "b": Pass(ended=1, seconds=5, commit="1")}, "", "b", id="the real duration counts"),
         pytest.param(60, ALL, "c", "bc", id="a failure ends the run"),
     ],
 )
@@ -76,6 +80,8 @@ def test_only_whole_passes_are_recorded(run_next):
     assert (code, recorded) == (1, ["a", "b"])
     assert "SCENARIO=a" not in output
     assert "first: broken has never passed a passed at" in output
+    head = subprocess.run(["git", "rev-parse", "HEAD"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    assert f" on {head[:8]}" in output
 
 
 @pytest.mark.parametrize("minutes", ["0", "-5", "1h", ""])
