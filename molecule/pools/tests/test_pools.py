@@ -92,6 +92,24 @@ def workload_on(site, kubectl, find_program):
     return on
 
 
+@pytest.fixture
+def reaches_metadata(site, workload_on, kubectl):
+    """A function that says whether the pod of a node can connect to the stand-in for the metadata service."""
+
+    def connects(node):
+        [pod] = [pod.name for pod in workload_on(node).pods() if pod.node == node]
+        script = f"/agnhost connect --timeout=5s {site.metadata.netloc}".split()
+        try:
+            kubectl("exec", f"--namespace={NAMESPACE}", pod, "--", *script)
+        except AssertionError as error:
+            if "REFUSED" not in str(error):
+                raise
+            return False
+        return True
+
+    return connects
+
+
 def assert_pods_talk(workload):
     wait_until_empty("connections between all pods", workload.connection_problems, within=120)
 
@@ -134,28 +152,8 @@ def test_machines_join_without_a_run(reader, site, workload_on, kubectl, report)
     assert run_command(site.host("web-1"), "cloud-id").strip() == "nocloud"
 
 
-def test_pods_of_a_pool_reach_the_metadata_service_only_if_it_is_opened(site, workload_on, kubectl):
-    pods = {pod.node: pod.name for pod in workload_on("m1", "web-1", "web-2").pods()}
-
-    def connects(node):
-        script = f"/agnhost connect --timeout=5s {site.metadata.netloc}".split()
-        try:
-            kubectl("exec", f"--namespace={NAMESPACE}", pods[node], "--", *script)
-        except AssertionError as error:
-            if "REFUSED" not in str(error):
-                raise
-            return False
-        return True
-
-    assert (connects("m1"), connects("web-1")) == (True, False)
-    site.web["settings"] = {"node_metadata_addresses": []}
-    try:
-        assert_ok(site.run("site"))
-        assert connects("web-1")
-    finally:
-        del site.web["settings"]
-        assert_ok(site.run("site"))
-    assert not connects("web-1")
+def test_pods_of_a_pool_do_not_reach_the_metadata_service(reaches_metadata):
+    assert (reaches_metadata("m1"), reaches_metadata("web-1")) == (True, False)
 
 
 def test_machine_has_the_files_of_any_worker(site):
@@ -185,21 +183,23 @@ class TestStolenToken(StolenTokenTests):
     """With the cluster that site has built."""
 
 
-def test_machine_that_cannot_join_says_why_and_tries_again(reader, site):
+def test_machine_that_cannot_join_says_why(reader, site):
     reason = "the pool full has its maximum of 0 nodes"
     site.boot("full-1", pool="full")
     wait_until("the reason", lambda: reason in reader.follow_on(site.host("full-1"), "pool-logs"), within=90)
     assert reason in reader.follow_on(site.host("m1"), "pool-logs")
+
+
+def test_one_run_lets_it_join_and_opens_the_metadata_service(site, reaches_metadata):
     site.variables["cluster_pools"]["full"] |= {"maximum": 1, "taints": ["only=tests:NoSchedule"]}
+    site.web["settings"] = {"node_metadata_addresses": []}
     assert_ok(site.run("site"))
     site.wait_for("full-1")
     assert {"key": "only", "value": "tests", "effect": "NoSchedule"} in site.nodes()["full-1"]["spec"]["taints"]
+    assert reaches_metadata("web-1")
 
 
-def test_status_and_inventory_know_the_nodes(reader, site):
-    output = site.run("status").flat_output
-    assert "the pool full has its maximum of 1 nodes" in output
-    assert "not in the inventory" not in output
+def test_inventory_plugin_knows_the_nodes(reader, site):
     # The key of the lab stands for the one that a cloud would add.
     pinged = reader.replacing({"-m ping": f"-m ping -e @{SETTINGS}"}).follow("ping-pool")
     assert sorted(re.findall(r"(?m)^(\S+) \| SUCCESS", pinged.output)) == ["web-1", "web-2"]
@@ -209,11 +209,11 @@ def test_status_and_inventory_know_the_nodes(reader, site):
 
 
 def test_pool_with_nodes_is_not_dropped_and_remove_resets_a_machine(site):
-    del site.variables["cluster_pools"]["full"]
+    full = site.variables["cluster_pools"].pop("full")
     refused = site.run("site")
     assert refused.code
     assert "these nodes would be cut off: full-1" in refused.flat_output
-    site.variables["cluster_pools"]["full"] = {**site.web, "maximum": 1}
+    site.variables["cluster_pools"]["full"] = full
     assert "Uncordon the nodes" not in assert_ok(site.run("remove", "--extra-vars=remove_hosts=full-1")).output
     assert "full-1" not in site.nodes()
     wait_until("the end of the agent", lambda: not site.host("full-1").service("pool-agent").is_running, within=30)
@@ -224,38 +224,53 @@ def test_pool_with_nodes_is_not_dropped_and_remove_resets_a_machine(site):
 
 
 def test_wrong_setting_stops_at_the_first_node(site):
-    site.web["settings"] = {"workers_kubelet_flags": {"config-dir": "/no-such-file"}}
+    site.web |= {"settings": {"workers_kubelet_flags": {"config-dir": "/no-such-file"}}, "maximum": 2}
     failed = site.run("site")
     assert failed.code
     assert "node web-1: kubelet did not become ready" in failed.flat_output, failed.last_lines
     assert "no-such-file" not in site.host("web-2").file("/etc/systemd/system/kubelet.service").content_string
     assert site.host("web-1").service("kubelet").is_running
-    assert "the agent of web-1 reports: kubelet did not become ready" in site.run("status").flat_output
+
+
+def test_status_knows_the_nodes_and_their_problems(site):
+    output = site.run("status").flat_output
+    assert "the agent of web-1 reports: kubelet did not become ready" in output
+    assert "the pool web has its maximum of 2 nodes" in output
+    assert "not in the inventory" not in output
+
+
+@pytest.fixture(scope="module")
+def corrected(site):
+    """One run corrects the setting, and makes the other changes that the next tests check."""
     site.web |= {"settings": {"node_sysctls": {"net.ipv4.tcp_keepalive_time": 777}}, "labels": {"tier": "back"}}
+    site.web["maximum"] = 4
+    site.variables["pools_certificate_days"] = 30
+    [ban] = blocks("ban")
+    command = ban.text.replace("w2", "web-9").replace("inventory/", "")
+    subprocess.run(["sh", "-c", command], cwd=site.folder, check=True)
     assert_ok(site.run("site"))
+
+
+@pytest.mark.usefixtures("corrected")
+def test_corrected_settings_reach_all_nodes(site, reaches_metadata):
+    assert not reaches_metadata("web-1")
     for name, node in site.nodes().items():
         assert run_command(site.host(name), "sysctl -n net.ipv4.tcp_keepalive_time").strip() == "777"
         assert (_model.get_label(node, "tier"), _model.get_annotation(node, _model.PROBLEM)) == ("back", "")
 
 
-def test_upgrade_drains_one_node_after_the_other(site, workload_on):
-    site.variables["cluster_version"] = CURRENT["kubernetes"]
-    output = assert_ok(site.run("upgrade")).output
-    steps = ["Drain web-1", "Release the revision to web-1", "Drain web-2", "Release the revision to web-2"]
-    assert sorted(steps, key=output.index) == steps
-    assert {
-        (node["status"]["nodeInfo"]["kubeletVersion"], node["spec"].get("unschedulable"))
-        for node in site.nodes().values()
-    } == {(f"v{CURRENT['kubernetes']}", None)}
-    assert_pods_talk(workload_on("m1", "web-1", "web-2"))
+@pytest.mark.usefixtures("corrected")
+def test_node_renews_its_certificates(site):
+    """With a longer lifetime, less than half of it is left."""
+    for name in ("kubelet/client", "kubelet/serving", "flanneld/client", "kube-proxy/pki/client"):
+        run_command(site.host("web-1"), f"openssl x509 -noout -checkend {29 * 86400} -in /etc/kubernetes/{name}.crt")
 
 
-def test_deleted_node_joins_again_with_the_user_data_of_the_former_version(reader, site, workload_on):
-    former = site.nodes()["web-2"]["metadata"]["uid"]
-    reader.follow("delete-pool-node")
-    site.wait_for("web-2")
-    assert site.nodes()["web-2"]["metadata"]["uid"] != former
-    assert_pods_talk(workload_on("m1", "web-1", "web-2"))
+@pytest.mark.usefixtures("corrected")
+def test_name_without_a_node_is_banned_by_hand(site):
+    join = site.join_file()
+    thief = Machine(Target(site.api, join["ca"], {"web": join["token"]}, NETWORK, ("m1", "")), "web-9")
+    assert "expelled" in thief.ask()
 
 
 def test_release_that_a_restore_brings_back_is_ignored(site):
@@ -278,12 +293,24 @@ def test_release_that_a_restore_brings_back_is_ignored(site):
     )
 
 
-def test_node_renews_its_certificates(site):
-    """With a longer lifetime, less than half of it is left."""
-    site.variables["pools_certificate_days"] = 30
-    assert_ok(site.run("site"))
-    for name in ("kubelet/client", "kubelet/serving", "flanneld/client", "kube-proxy/pki/client"):
-        run_command(site.host("web-1"), f"openssl x509 -noout -checkend {29 * 86400} -in /etc/kubernetes/{name}.crt")
+def test_upgrade_drains_one_node_after_the_other(site, workload_on):
+    site.variables["cluster_version"] = CURRENT["kubernetes"]
+    output = assert_ok(site.run("upgrade")).output
+    steps = ["Drain web-1", "Release the revision to web-1", "Drain web-2", "Release the revision to web-2"]
+    assert sorted(steps, key=output.index) == steps
+    assert {
+        (node["status"]["nodeInfo"]["kubeletVersion"], node["spec"].get("unschedulable"))
+        for node in site.nodes().values()
+    } == {(f"v{CURRENT['kubernetes']}", None)}
+    assert_pods_talk(workload_on("m1", "web-1", "web-2"))
+
+
+def test_deleted_node_joins_again_with_the_user_data_of_the_former_version(reader, site, workload_on):
+    former = site.nodes()["web-2"]["metadata"]["uid"]
+    reader.follow("delete-pool-node")
+    site.wait_for("web-2")
+    assert site.nodes()["web-2"]["metadata"]["uid"] != former
+    assert_pods_talk(workload_on("m1", "web-1", "web-2"))
 
 
 def test_compromised_node_is_expelled_and_its_token_replaced(site):
@@ -311,16 +338,6 @@ def test_compromised_node_is_expelled_and_its_token_replaced(site):
     site.web["token_version"] = 2
     logs = Path(os.environ["QUORATE_RECORDS_PATH"], "output.log").read_text(errors="replace") + site.journal("web-1")
     assert secrets_in_text(logs, {token[:6]: token.partition(".")[2] for token in (stolen, join["token"])}) == set()
-
-
-def test_name_without_a_node_is_banned_by_hand(site):
-    join = site.join_file()
-    thief = Machine(Target(site.api, join["ca"], {"web": join["token"]}, NETWORK, ("m1", "")), "web-9")
-    [ban] = blocks("ban")
-    command = ban.text.replace("w2", "web-9").replace("inventory/", "")
-    subprocess.run(["sh", "-c", command], cwd=site.folder, check=True)
-    assert_ok(site.run("site"))
-    assert "expelled" in thief.ask()
 
 
 def test_rotation_of_both_cas_keeps_the_nodes(site, workload_on, kubectl):
