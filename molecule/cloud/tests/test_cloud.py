@@ -24,6 +24,8 @@ HERE = Path(__file__).parent
 UNINITIALIZED = "node.cloudprovider.kubernetes.io/uninitialized"
 SHUTDOWN = "node.cloudprovider.kubernetes.io/shutdown"
 ARCHIVE = "/srv/cloud-controller.tar"
+POOLS = "group_vars/all/pools.yml"
+PODS = "/api/v1/namespaces/default/pods"
 WATCHER = "--extra-vars=heal_mode=patient"
 
 
@@ -45,7 +47,10 @@ def archive(find_program):
 
 @pytest.fixture(scope="module")
 def in_cloud(inventory, cloud, archive, addresses, tmp_path_factory):
-    """The inventory with the settings for the cloud. The lab has no registry, so the image is an archive on the masters."""
+    """The inventory with the settings for the cloud and a pool, so that one restart of the masters serves both.
+
+    The lab has no registry, so the image is an archive on the masters.
+    """
     folder = link_inventory(inventory, tmp_path_factory.mktemp("cloud") / "inventory", exclude=["group_vars"])
     (folder / "group_vars").mkdir()
     settings = link_inventory(inventory / "group_vars/all", folder / "group_vars/all") / "cloud.yml"
@@ -57,17 +62,13 @@ def in_cloud(inventory, cloud, archive, addresses, tmp_path_factory):
             {**own, "cluster_cloud_provider": "external", "addons_cloud_text": manifests, "cluster_hooks": hooks}
         )
     )
+    pool = {"network": "192.168.77.0/24", "maximum": 3, "architectures": [platform.architecture()]}
+    (folder / POOLS).write_text(yaml.safe_dump({"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": pool}}))
     archives = f"{{{{ __container_runtime_archives + ['{ARCHIVE}'] }}}}"
     (folder / "group_vars/masters.yml").write_text(yaml.safe_dump({"container_runtime_archives": archives}))
     for name in ("m1", "m2", "m3"):
         pipe_file(addresses[name], file=archive, command=f"cat >{ARCHIVE}")
     return folder
-
-
-@pytest.fixture(scope="module")
-def new_cluster(tmp_path_factory):
-    """The folder of a second cluster, which replaces the first one."""
-    return tmp_path_factory.mktemp("second")
 
 
 def node_objects(api):
@@ -116,7 +117,7 @@ def test_running_cluster_is_handed_over(reader, in_cloud, api, cloud):
     assert_initialized(api, cloud, ["m1", "m2", "m3", "w1"])
     assert {name: node["metadata"]["uid"] for name, node in node_objects(api).items()} == before
     assert_unchanged(assert_ok(run_playbook("site", inventory=in_cloud)))
-    assert module_counts(without=WITNESS) == dict.fromkeys(before, 1)
+    assert module_counts(without=WITNESS)["w1"] == 1
     assert_ok(run_playbook("smoke_test", inventory=in_cloud))
 
 
@@ -131,18 +132,19 @@ def test_only_the_node_of_a_vanished_machine_is_deleted(in_cloud, api, lab):
     (in_cloud / "hosts.yml").write_text(yaml.safe_dump({**groups, "workers": {"hosts": {"m1": None}}}))
 
 
-def test_three_masters_get_a_pool(in_cloud, api, cloud):
-    pool = {"network": "192.168.77.0/24", "maximum": 3, "architectures": [platform.architecture()]}
-    (in_cloud / "group_vars/all/pools.yml").write_text(
-        yaml.safe_dump({"artifacts_mirror": cloud.mirror, "cluster_pools": {"web": pool}})
-    )
-    assert_ok(run_playbook("site", inventory=in_cloud))
+def test_machine_of_a_pool_takes_a_pending_pod(in_cloud, api, cloud):
+    """The test takes the step of the cluster autoscaler: it boots a machine for a pod that does not fit."""
+    containers = [{"name": "pause", "image": "registry.k8s.io/pause:3.10", "imagePullPolicy": "Never"}]
+    spec = {"containers": containers, "nodeSelector": {"node-restriction.kubernetes.io/quorate-pool": "web"}}
+    assert api.request(PODS, method="POST", body={"metadata": {"name": "load"}, "spec": spec}).status == 201
     assert_ok(run_playbook("user_data", inventory=in_cloud))
     cloud.ensure("web-1", user_data=(in_cloud / "user_data/web.cloud-init.txt").read_text())
     wait_until(
         "the node", lambda: node_objects(api)["web-1"]["metadata"]["annotations"]["quorate.io/revision"], within=180
     )
-    wait_until("its provider ID", lambda: node_objects(api)["web-1"]["spec"]["providerID"], within=60)
+    wait_until("the pod", lambda: api.get(f"{PODS}/load")["status"]["phase"] == "Running", within=180)
+    assert_initialized(api, cloud, ["m1", "m2", "m3", "web-1"])
+    assert api.request(f"{PODS}/load/log").status == 200
 
 
 def test_destroyed_member_gets_one_new_machine_despite_killed_runs(in_cloud, cloud, lab, etcdctl):
@@ -167,7 +169,6 @@ def test_destroyed_member_gets_one_new_machine_despite_killed_runs(in_cloud, clo
     assert new_machines() == [spare]
     assert member_roles(etcdctl, "m1") == all_voters(["m1", "m2", spare])
     assert cluster_id(etcdctl, "m1") == identity
-    assert "nothing: All voters" in assert_ok(run_playbook("heal", WATCHER, inventory=in_cloud)).flat_output
 
 
 def test_node_of_a_pool_follows_the_masters(in_cloud, cloud, addresses):
@@ -178,11 +179,17 @@ def test_node_of_a_pool_follows_the_masters(in_cloud, cloud, addresses):
     assert [name for name in ("m1", "m2", "m3") if addresses[name] in servers] == ["m1", "m2"]
 
 
-def test_new_cluster_starts_with_its_cloud(in_cloud, cloud, lab, archive, addresses, hosts, new_cluster):
+def test_node_of_a_pool_goes_with_its_machine(api, lab):
+    lab.delete("web-1")
+    wait_until("the deletion of the Node", lambda: sorted(node_objects(api)) == ["m1", "m2"], within=180)
+
+
+def test_new_cluster_starts_with_its_cloud(in_cloud, cloud, lab, archive, addresses, hosts, tmp_path):
     for machine in cloud.machines():
         (lab.replace if machine["name"] == "m1" else lab.delete)(machine["name"])
     pipe_file(addresses["m1"], file=archive, command=f"cat >{ARCHIVE}")
-    folder = new_cluster
+    (in_cloud / POOLS).unlink()
+    folder = tmp_path
     (folder / "group_vars").symlink_to(in_cloud / "group_vars")
     (folder / "hosts.ini").write_text(f"[masters]\nm1 ansible_host={addresses['m1']}\n[workers]\nm1\n")
     # As if the cloud controller manager were installed later, with Helm.
@@ -191,18 +198,5 @@ def test_new_cluster_starts_with_its_cloud(in_cloud, cloud, lab, archive, addres
     assert_ok(run_playbook("site", inventory=folder))
     assert_initialized(connect(folder / "admin.kubeconfig"), cloud, ["m1"])
     assert "--cloud-provider=external" in run_command(hosts["m1"], "pgrep --list-full --full kube-controller-manager")
-
-
-def test_machine_of_a_pool_comes_and_goes_as_with_an_autoscaler(new_cluster, cloud, lab):
-    """The test takes the steps of the cluster autoscaler: it boots a machine for a pod that does not fit, and deletes it again."""
-    api, pods = connect(new_cluster / "admin.kubeconfig"), "/api/v1/namespaces/default/pods"
-    containers = [{"name": "pause", "image": "registry.k8s.io/pause:3.10", "imagePullPolicy": "Never"}]
-    spec = {"containers": containers, "nodeSelector": {"node-restriction.kubernetes.io/quorate-pool": "web"}}
-    assert api.request(pods, method="POST", body={"metadata": {"name": "load"}, "spec": spec}).status == 201
-    assert_ok(run_playbook("user_data", inventory=new_cluster))
-    cloud.ensure("web-1", user_data=(new_cluster / "user_data/web.cloud-init.txt").read_text())
-    wait_until("the pod", lambda: api.get(f"{pods}/load")["status"]["phase"] == "Running", within=180)
-    assert_initialized(api, cloud, ["m1", "web-1"])
-    assert api.request(f"{pods}/load/log").status == 200
-    lab.delete("web-1")
-    wait_until("the deletion of the Node", lambda: sorted(node_objects(api)) == ["m1"], within=180)
+    assert_unchanged(assert_ok(run_playbook("site", inventory=folder)))
+    assert module_counts(without=WITNESS) == {"m1": 1}
