@@ -75,32 +75,6 @@ def test_pods_reach_each_other(workload):
     assert_pods_talk(workload)
 
 
-def test_machine_of_a_pool_gets_the_network(inventory, api, run, kubectl, hosts, addresses, workload, find_program):
-    with Cloud(Lab(cache=paths.cache(), architecture=platform.architecture()), inventory=inventory).served() as cloud:
-        pool = {"network": "192.168.77.0/24", "maximum": 1, "architectures": [platform.architecture()]}
-        assert_ok(run("site", artifacts_mirror=cloud.mirror, cluster_pools={"web": pool}))
-        assert_ok(run("user_data"))
-        cloud.ensure("web-1", user_data=(inventory / "user_data/web.cloud-init.txt").read_text())
-        wait_until("a ready node of the pool", lambda: readiness(api)["web-1"], within=180)
-        [address] = [one["address"] for one in cloud.machines() if one["name"] == "web-1"]
-        machine = testinfra.get_host(
-            f"ssh://root@{address}",
-            ssh_identity_file=str(paths.cache().key),
-            ssh_extra_args=SSH_OPTIONS,
-            controlpersist=0,
-        )
-        workload.remove()
-        together = {**hosts, "web-1": machine}
-        archives = dict.fromkeys(together, find_program("agnhost", "agnhost.tar"))
-        everywhere = Workload(
-            api=api, kubectl=kubectl, hosts=together, addresses={**addresses, "web-1": address}, archives=archives
-        )
-        everywhere.deploy()
-        assert_pods_talk(everywhere)
-        assert_ok(run("remove", "-eremove_hosts=web-1"))
-        assert_ok(run("site", cluster_pools={}))
-
-
 def test_upgrade(api, run, workload):
     assert_ok(run("upgrade", cluster_version=versions.DEFAULT["kubernetes"]))
     assert {node["status"]["nodeInfo"]["kubeletVersion"] for node in api.get("/api/v1/nodes")["items"]} == {
@@ -162,3 +136,28 @@ def test_rotation_waits_for_a_restart_of_the_cni(inventory, run, kubectl):
     assert_ok(run("rotate_ca", "-erotate_only=kubernetes"))
     assert (inventory / "pki/kubernetes/ca.crt").read_text() != before
     assert readiness(KubeconfigApi(inventory / "admin.kubeconfig")) == {"m1": True, "w1": True}
+
+
+def test_machine_of_a_pool_gets_the_network(inventory, run, kubectl, hosts, addresses, workload, find_program):
+    api = KubeconfigApi(inventory / "admin.kubeconfig")
+    with Cloud(Lab(cache=paths.cache(), architecture=platform.architecture()), inventory=inventory).served() as cloud:
+        pool = {"network": "192.168.77.0/24", "maximum": 1, "architectures": [platform.architecture()]}
+        assert_ok(run("site", artifacts_mirror=cloud.mirror, cluster_pools={"web": pool}))
+        assert_ok(run("user_data"))
+        cloud.ensure("web-1", user_data=(inventory / "user_data/web.cloud-init.txt").read_text())
+        wait_until("a ready node of the pool", lambda: readiness(api)["web-1"], within=180)
+        [address] = [one["address"] for one in cloud.machines() if one["name"] == "web-1"]
+        machine = testinfra.get_host(
+            f"ssh://root@{address}",
+            ssh_identity_file=str(paths.cache().key),
+            ssh_extra_args=SSH_OPTIONS,
+            controlpersist=0,
+        )
+        workload.remove()
+        together = {**hosts, "web-1": machine}
+        archives = dict.fromkeys(together, find_program("agnhost", "agnhost.tar"))
+        everywhere = Workload(
+            api=api, kubectl=kubectl, hosts=together, addresses={**addresses, "web-1": address}, archives=archives
+        )
+        everywhere.deploy()
+        assert_pods_talk(everywhere)
