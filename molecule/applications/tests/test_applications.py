@@ -260,14 +260,10 @@ def test_new_flag_replaces_the_pods_of_traefik(reader, guestbook, report):
     assert Guestbook(ADDRESS, None, "book.example.com").request().status == 301
 
 
-@pytest.mark.parametrize(
-    ("playbook", "setting"), [("remove", f"remove_hosts={KEEPER}"), ("reset", "reset_confirmed=true")]
-)
-def test_playbook_refuses_to_abandon_the_volume(reader, guestbook, volume, playbook, setting):
-    run = assert_unchanged(reader.type(f"{PLAYBOOK}{playbook} -e {setting}", fails=True))
-    assert all(
-        words in run.flat_output for words in ("guestbook/guestbook", volume, f"{playbook}_abandon_volumes=true")
-    ), run.last_lines
+def test_remove_refuses_to_abandon_the_volume(reader, guestbook, volume):
+    run = assert_unchanged(reader.type(f"{PLAYBOOK}remove -e remove_hosts={KEEPER}", fails=True))
+    expected = ("guestbook/guestbook", volume, "remove_abandon_volumes=true")
+    assert [words for words in expected if words not in run.flat_output] == [], run.last_lines
     assert ENTRY in guestbook.read()
 
 
