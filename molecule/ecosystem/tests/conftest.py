@@ -30,9 +30,8 @@ def reader(inventory, find_program):
         reader.write("inventory/hosts.yml", HOSTS.read_text(encoding="utf-8"))
         reader.set(**yaml.safe_load(lab_inventory.SETTINGS.read_text(encoding="utf-8")))
         reader.set(
-            node_metrics=True,
             workers_kubelet_config={"port": 11250},
             workers_kube_proxy_config={"metricsBindAddress": "0.0.0.0:10249"},
         )
-        reader.type("ansible-playbook quorate.kubernetes.site")
+        reader.follow("metrics")
     return reader

@@ -55,7 +55,6 @@ def admin(reader, receiver):
 @pytest.fixture(scope="module")
 def prometheus(admin, inventory, tmp_path_factory):
     directory = tmp_path_factory.mktemp("alerts")
-    admin.follow("metrics")
     config, start = blocks("alertmanager")
     (directory / config.path).write_text(admin.text(config), encoding="utf-8")
     with run_server(admin.text(start), directory=directory):

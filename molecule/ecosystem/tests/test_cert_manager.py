@@ -31,7 +31,8 @@ from tests.manual.reader import blocks
 # This machine in the network of the lab, and the node with Traefik.
 MACHINE, NODE = "192.168.77.1", "192.168.77.11"
 NAME, INGRESS_NAME = "guestbook.example.com", "notes.example.com"
-LIFETIME = 240
+# In seconds. cert-manager renews a certificate after two thirds of this time.
+LIFETIME = 150
 
 
 @dataclasses.dataclass(frozen=True)
@@ -154,13 +155,13 @@ def test_annotated_ingress_gets_its_own_certificate(reader, guestbook):
     assert dataclasses.replace(guestbook, host=INGRESS_NAME).read()[0].startswith(f"Hello {MACHINE}, ")
 
 
+@pytest.mark.usefixtures("guestbook")
+def test_second_run_changes_nothing(reader):
+    assert_unchanged(reader.do(blocks("acme")[2]))
+
+
 def test_certificate_is_renewed_without_a_run(guestbook, first_expiry):
     wait_until(
         "a later certificate", lambda: read_served_expiry(guestbook) > first_expiry, within=2 * LIFETIME, every=2
     )
     assert guestbook.read()[0].startswith(f"Hello {MACHINE}, ")
-
-
-@pytest.mark.usefixtures("guestbook")
-def test_second_run_changes_nothing(reader):
-    assert_unchanged(reader.do(blocks("acme")[2]))
