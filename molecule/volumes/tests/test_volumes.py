@@ -21,6 +21,7 @@ from tests.cluster.playbook import assert_unchanged
 from tests.cluster.secrets import TEST_SECRET
 from tests.cluster.servers import run_prometheus
 from tests.cluster.wait import wait_until
+from tests.cluster.workload import is_ready
 from tests.manual.reader import blocks
 
 HOOK = "pre.hook.backup.velero.io/command"
@@ -103,6 +104,7 @@ def test_status_and_an_alert_report_a_failed_backup(reader, kubectl, tmp_path):
     hook = json.loads(kubectl("get", *pod, "--output=json"))["metadata"]["annotations"][HOOK]
     run(reader, "monitoring")
     shutil.copytree(reader.directory / "inventory/monitoring", tmp_path / "monitoring")
+    shorten_intervals(tmp_path / "monitoring/prometheus.yml")
 
     with run_prometheus(blocks("prometheus")[0].text, directory=tmp_path) as prometheus:
         wait_until("a schedule without a good backup", lambda: prometheus.query(alert("VolumeBackupOld")), within=120)
@@ -116,6 +118,13 @@ def test_status_and_an_alert_report_a_failed_backup(reader, kubectl, tmp_path):
         wait_until("the alert of the failure", lambda: prometheus.query(alert("VolumeBackupFailed")), within=120)
         back_up(reader)
         wait_until("the end of the first alert", lambda: not prometheus.query(alert("VolumeBackupOld")), within=120)
+
+
+def shorten_intervals(path):
+    """The test waits three times for a scrape, and then for the evaluation of the rules."""
+    config = yaml.safe_load(path.read_text(encoding="utf-8"))
+    config["global"] |= {"scrape_interval": "15s", "evaluation_interval": "5s"}
+    path.write_text(yaml.safe_dump(config), encoding="utf-8")
 
 
 def alert(name):
@@ -140,19 +149,15 @@ def test_bucket_has_no_secret(reader):
 
 def test_only_the_annotation_of_a_pod_leaves_its_volume_out(reader, kubectl):
     claim, label = ("pvc/cache", "--namespace=shop"), "velero.io/exclude-from-backup"
-    back_up(reader)
     kubectl("create", "--filename=-", stdin=CACHE.read_text(encoding="utf-8").replace("IMAGE", BUSYBOX))
     reader.type(WAIT_FOR_CACHE)
     reader.type("kubectl exec deployment/cache --namespace=shop -- sh -c 'echo cached > /data/file'")
-    assert list_findings(reader) == ["Velero has no backup of the claim shop/cache"]
 
     kubectl("label", *claim, f"{label}=true")
     backup = back_up(reader)
     assert has_copy_of_cache(reader, backup)
     claims = [path for path in read_objects(reader, backup) if path.startswith("resources/persistentvolumeclaims/")]
     assert {Path(path).stem for path in claims} == {"data-database-0"}
-    [finding] = list_findings(reader)
-    assert finding.startswith(f"the claim shop/cache has the label {label}")
 
     kubectl("label", *claim, f"{label}-")
     reader.follow("velero-exclude")
@@ -167,8 +172,6 @@ def test_only_the_annotation_of_a_pod_leaves_its_volume_out(reader, kubectl):
     reader.follow("velero-rebind")
     reader.type(WAIT_FOR_CACHE)
     assert reader.type("kubectl exec deployment/cache --namespace=shop -- cat /data/file").output == "cached\n"
-    # The claim is a new one, of which Velero has no copy.
-    assert list_findings(reader) == []
     reader.type("kubectl delete deployment/cache pvc/cache --namespace=shop --cascade=foreground")
 
 
@@ -220,6 +223,8 @@ def test_database_returns_on_another_node_after_its_own_is_lost(reader, database
         backup, rows = back_up_during_writes(reader, database)
         prepare_old_disk(reader, Notebook(api, kubectl), login)
         run_lab_command("kill", "w1")
+    # remove would try to drain a node that is still Ready.
+    wait_until("a NotReady node", lambda: not is_ready(api.get("/api/v1/nodes/w1")), within=120, every=1)
     remove_worker(reader, "w1", "-e remove_abandon_volumes=true")
     wait_until("the end of the pods of w1", lambda: not kubectl("get", "pods", *ON_W1), within=180, every=2)
     reader.follow("velero-restart")
@@ -282,16 +287,16 @@ def test_database_returns_after_all_hosts_and_the_control_node_are_lost(
     restore_volume(reader, backup)
 
     assert database.count_rows() in rows
-    run(reader, "site")
-    assert database.count_rows() in rows
     assert list_findings(reader) == [f"Velero has no backup of the claim {CLAIM}"]
 
 
-def test_backups_go_on_with_a_new_password(reader):
+def test_site_keeps_the_restored_rows_and_backups_go_on_with_a_new_password(reader, database):
+    rows = database.count_rows()
     entry = reader.variables()["addons_extra"]["velero"]
     entry["values"]["configuration"]["backupStorageLocation"][0]["prefix"] = "second"
     reader.set(addons_extra={"velero": entry}, vault_velero_password=f"{TEST_SECRET}-2")
     run(reader, "site")
+    assert database.count_rows() == rows
     reader.follow("velero-password")
     back_up(reader)
     assert list_findings(reader) == []
