@@ -36,6 +36,8 @@ MACHINE, NODE = "192.168.77.1", "192.168.77.21"
 NAME = "dashboard.example.com"
 ISSUER_PORT = 4593
 SITE = f"{PLAYBOOK}site"
+# The emulated worker makes a run slow. Only runs that give it images need it.
+ONLY_MASTER = "--limit=m1"
 PODS = "/api/v1/namespaces/kube-system/pods"
 SECRETS = "/api/v1/namespaces/kube-system/secrets"
 
@@ -225,7 +227,7 @@ def test_people_log_in_as_themselves(reader, provider, visit, api, kubectl):
     settings = reader.variables()["masters_authentication_config"]
     settings["jwt"][0]["issuer"]["certificateAuthority"] = provider.read_text(encoding="ascii")
     reader.set(masters_authentication_config=settings)
-    reader.do(commands)
+    reader.replacing({"site.yml": f"site.yml {ONLY_MASTER}"}).do(commands)
     reader.follow("dashboard-viewers")
     wait_for_one_pod(api)
     with visit() as anna:
@@ -244,13 +246,13 @@ def test_client_with_a_secret(reader, visit, api):
     settings["jwt"][0]["issuer"] |= {"audiences": ["kubernetes", "dashboard"], "audienceMatchPolicy": "MatchAny"}
     reader.set(masters_authentication_config=settings, vault_dashboard_secret=TEST_SECRET)
     reader.follow("dashboard-client")
-    assert TEST_SECRET not in reader.type(f"{SITE} --diff").output
+    assert TEST_SECRET not in reader.type(f"{SITE} {ONLY_MASTER} --diff").output
     wait_for_one_pod(api)
     with visit() as anna:
         anna.log_in_at_provider("anna")
         assert read_user(anna) == "oidc:anna@example.com"
         assert TEST_SECRET not in anna.ask_api(PODS)[1] + anna.browser.fetch("/config")[1]
-    assert_unchanged(reader.type(SITE))
+    assert_unchanged(reader.type(f"{SITE} {ONLY_MASTER}"))
 
 
 def test_pod_passes_the_strictest_level_of_pod_security(api, kubectl):
@@ -281,7 +283,7 @@ def test_login_works_under_the_network_policy(reader, visit, hosts, api, kubectl
 
 def test_dashboard_goes_with_its_routes_and_its_viewer(reader, kubectl):
     reader.set(addons_headlamp=False)
-    reader.type(SITE)
+    reader.type(f"{SITE} {ONLY_MASTER}")
     kinds = "deployments,services,secrets,serviceaccounts,httproutes,clusterroles,clusterrolebindings"
     names = kubectl("get", kinds, "--namespace=kube-system", "--output=name").split()
     assert [name for name in names if re.search("headlamp|metrics-server|quorate:.*viewer", name)] == []
