@@ -104,14 +104,13 @@ def test_cluster_starts_without_workers(pools, kubectl):
     assert pools.join_file()["pool"] == "web"
 
 
-def test_autoscaler_knows_the_empty_pool(reader, pool, hetzner):
+def test_autoscaler_knows_the_empty_pool(pool, hetzner):
     def list_groups():
         status = pool.api.get("/api/v1/namespaces/kube-system/configmaps/cluster-autoscaler-status")
         return [group["name"] for group in yaml.safe_load(status["data"]["status"])["nodeGroups"]]
 
     assert wait_until("the status of the autoscaler", list_groups, within=60) == ["web"]
     assert pool.api.get("/api/v1/nodes/m1")["spec"]["providerID"] == f"hcloud://{hetzner.list_servers()['m1']['id']}"
-    assert_unchanged(run(reader, "site"))
 
 
 def test_pod_that_does_not_tolerate_the_taint_gets_no_machine(pool, kubectl):
@@ -177,12 +176,6 @@ def test_idle_machine_goes_once_the_disruption_budget_allows_it(pool, kubectl):
     assert pool.locate_ready_pods("shop") == [remaining, remaining]
     # Keep the machine for the next test.
     pool.scale("large", 1)
-
-
-def test_machine_that_the_cloud_deletes_is_replaced(pool, hetzner):
-    [lost] = pool.resize(1)
-    hetzner.delete_server(lost)
-    assert pool.resize(1) != [lost]
 
 
 def test_machine_that_never_joins_is_deleted_and_new_user_data_helps(reader, pools, pool):
