@@ -58,7 +58,7 @@ def observe(inventory, folder) -> dict:
         text=True,
     )
     assert_unchanged(assert_ok(Run(code=done.returncode, output=done.stdout)))
-    return {name: json.loads((folder / name).read_text()) for name in ("m1", "w2")}
+    return {name: json.loads((folder / name).read_text()) for name in ("m1", "w1")}
 
 
 def essence(observation) -> dict:
@@ -129,7 +129,7 @@ def test_programs_run_with_the_settings_for_the_size(api, hosts):
 def kwok(inventory, addresses, find_program, tmp_path_factory):
     """It reaches the API through the load balancer of a worker, as nodes do."""
     log = (tmp_path_factory.mktemp("kwok") / "log").open("w")
-    with log, forward_port(addresses["w2"], port=7443) as port:
+    with log, forward_port(addresses["w1"], port=7443) as port:
         flags = {
             "config": Path(__file__).with_name("stages.yml"),
             "kubeconfig": inventory / "admin.kubeconfig",
@@ -230,11 +230,12 @@ def test_no_request_fails_while_the_masters_restart(inventory, api, addresses, r
             began = time.monotonic()
             statuses.append((run_playbook("status", inventory=inventory), time.monotonic() - began))
             time.sleep(20)
-    output = assert_ok(site.result()).flat_output
+    output = assert_ok(site.result()).output
     report(
         f"status took at most {max(seconds for _run, seconds in statuses):.0f} s. p99 since the restarts: {latencies(api, addresses)}"
     )
-    assert [name for name in MASTERS if not re.search(rf"{name}: restart kube-apiserver", output)] == []
+    restarted = re.findall(r"(?m)^ +([\w, ]+): restart [\w, -]*kube-apiserver", output)
+    assert {name for hosts in restarted for name in hosts.split(", ")} >= set(MASTERS), output
     # A component that restarts is a finding.
     assert [
         run.last_lines
