@@ -15,11 +15,11 @@ from lab.cloud import Cloud
 from lab.podman import Lab
 from tests.cluster.dns import QUERY, dns_address
 from tests.cluster.hosts import run_command, run_parallel, start_times
-from tests.cluster.lab_command import run_lab_command
-from tests.cluster.playbook import assert_ok, run_playbook
+from tests.cluster.machines import assert_system_is_configured, cut_power
+from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.ssh import pipe_file
 from tests.cluster.wait import wait_until, wait_until_empty
-from tests.cluster.workload import image_name, is_ready
+from tests.cluster.workload import IMAGE_COMMANDS, image_name, is_ready
 
 ENGINE = "kube-network-policies"
 PODS = {"server": ("shop", "w1"), "near": ("shop", "w1"), "far": ("shop", "w2"), "stranger": ("other", "w2")}
@@ -66,10 +66,14 @@ class Shop:
     def apply(self, thing):
         self._kubectl("apply", "--validate=false", "--filename=-", stdin=json.dumps(thing))
 
+    def _import_image(self, node):
+        list_images, import_image = IMAGE_COMMANDS["containerd"]
+        if image_name(self._archive) not in run_command(self._hosts[node], list_images).split():
+            pipe_file(self._addresses[node], file=self._archive, command=import_image)
+
     def deploy(self, nodes):
         """Import the image on these nodes, and create the pods that are missing."""
-        command = "ctr --namespace=k8s.io images import --local -"
-        run_parallel(lambda name: pipe_file(self._addresses[name], file=self._archive, command=command), nodes)
+        run_parallel(self._import_image, nodes)
         container = {
             "name": "porter",
             "image": image_name(self._archive),
@@ -249,7 +253,9 @@ def test_engine_fails_closed(shop, hosts, kill):
 
 def test_lost_rules_are_reported_and_restored(shop, hosts, inventory):
     run_command(hosts["w1"], f"nft delete table inet {ENGINE}")
-    assert "no NetworkPolicy is enforced on w1" in run_playbook("status", inventory=inventory).flat_output
+    status = run_playbook("status", inventory=inventory).flat_output
+    assert "no NetworkPolicy is enforced on w1" in status
+    assert "nothing enforces the NetworkPolicies shop/rules on m1" in status
     assert_ok(run_playbook("site", inventory=inventory))
     shop.assert_open(of("far"))
 
@@ -257,42 +263,30 @@ def test_lost_rules_are_reported_and_restored(shop, hosts, inventory):
 def test_rules_are_there_before_the_pods_of_a_rebooted_node(shop, hosts):
     """The node loses its power, because a graceful shutdown would end these pods for good: they have no controller."""
     run_command(hosts["w1"], "sync")
-    run_lab_command("kill", "w1")
-    run_lab_command("start", "w1")
+    cut_power(hosts["w1"], "w1")
     shop.assert_open(of("far"), within=400)
     enforcing = run_command(hosts["w1"], f"systemctl show --value --property=ActiveEnterTimestampMonotonic {ENGINE}")
     assert 0 < int(enforcing) < int(start_times(hosts["w1"])["kubelet"])
 
 
-def test_without_the_engine_site_and_status_warn(shop, inventory):
-    for playbook in ("site", "status"):
-        run = assert_ok(run_playbook(playbook, "-ecluster_network_policy=none", inventory=inventory))
-        assert "othing enforces the NetworkPolicies shop/rules" in run.flat_output
+def test_rebooted_node_matches_the_inventory(hosts, inventory):
+    assert_system_is_configured(hosts["w1"])
+    assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
+
+
+def test_without_the_engine_site_warns(shop, inventory):
+    run = assert_ok(run_playbook("site", "-ecluster_network_policy=none", inventory=inventory))
+    assert "Nothing enforces the NetworkPolicies shop/rules." in run.flat_output
     shop.assert_open(PATHS)
 
 
-def test_site_turns_enforcement_on_unless_policies_exist(shop, kubectl, inventory):
+def test_running_cluster_without_policies_gets_an_engine_that_fails_open(shop, kubectl, hosts, inventory):
     """The record becomes that of a cluster whose kernels could not enforce them at first."""
     record = inventory / "pki/scale.json"
     record.write_text(json.dumps({**json.loads(record.read_text()), "policies": False}))
-    refused = run_playbook("site", inventory=inventory)
-    assert refused.code != 0
-    assert "Nothing enforces the NetworkPolicies shop/rules" in refused.flat_output
     kubectl("delete", "networkpolicy", "rules", "--namespace=shop")
-    assert_ok(run_playbook("site", inventory=inventory))
+    assert_ok(run_playbook("site", "-ecluster_network_policy_failure=open", inventory=inventory))
     shop.set_policy(FROM_FAR)
-    shop.assert_open(of("far"))
-    assert_ok(run_playbook("site", "-ecluster_network_policy=none", inventory=inventory))
-
-
-def test_running_cluster_gets_an_engine_that_fails_open(shop, hosts, inventory):
-    settings = "-ecluster_network_policy=enforce cluster_network_policy_failure=open"
-    assert (
-        "enforced on w1, w2: shop/rules"
-        in assert_ok(run_playbook("site", settings, "--check", inventory=inventory)).flat_output
-    )
-    shop.assert_open(PATHS)
-    assert_ok(run_playbook("site", settings, inventory=inventory))
     shop.assert_open(of("far"))
     with engine_down(hosts["w1"], kill=True):
         shop.assert_open(PATHS)

@@ -1,4 +1,4 @@
-"""Four years pass without a run. The cluster still serves, also after a reboot.
+"""Four years pass without a run. The cluster still serves, also after a power cut.
 
 This must be the last file of the scenario, because it leaves times of the future in the cluster.
 """
@@ -11,6 +11,7 @@ import pytest
 
 from tests.cluster.api import connect
 from tests.cluster.hosts import run_command
+from tests.cluster.machines import assert_system_is_configured, cut_power
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.script_pods import PODS, create_script_pod, delete_script_pod
 from tests.cluster.wait import wait_until
@@ -21,7 +22,6 @@ PATIENCE = {"within": 1500, "every": 10}
 # At each boot, systemd advances the clock to the time of this file.
 CLOCK_EPOCH = "/usr/lib/clock-epoch"
 UNITS = "etcd kube-apiserver kube-controller-manager kube-scheduler api-load-balancer kubelet kube-proxy flanneld"
-BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
 LOOPBACK_END = (
     "openssl s_client -connect 127.0.0.1:6443 -servername apiserver-loopback-client </dev/null 2>/dev/null"
     " | openssl x509 -noout -enddate"
@@ -41,7 +41,7 @@ def host(hosts, lasting_api):
     """The master, with its clock four years ahead."""
     master = hosts["m1"]
     master.run("timedatectl set-ntp false")
-    run_command(master, f"date --set=@{time.time() + 4 * YEAR:.0f} && touch {CLOCK_EPOCH}")
+    run_command(master, f"date --set=@{time.time() + 4 * YEAR:.0f} && touch {CLOCK_EPOCH} && sync")
     yield master
     # The search for secrets follows, and runs a playbook.
     run_command(master, f"rm {CLOCK_EPOCH} && date --set=@{time.time():.0f} && systemctl restart kube-apiserver")
@@ -91,9 +91,8 @@ def test_cluster_serves_four_years_later(lasting_api, host):
     assert_serves(lasting_api, host)
 
 
-def test_cluster_serves_after_a_reboot(lasting_api, host):
-    boot_id = run_command(host, BOOT_ID)
-    run_command(host, "systemd-run --on-active=2 systemctl reboot")
-    wait_until("the reboot", lambda: run_command(host, BOOT_ID) != boot_id, **PATIENCE)
+def test_cluster_serves_after_a_power_cut(lasting_api, host):
+    cut_power(host, "m1")
     assert_serves(lasting_api, host)
+    assert_system_is_configured(host)
     assert run_command(host, "systemctl is-active loopback-certificate.timer").strip() == "active"

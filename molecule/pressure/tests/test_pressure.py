@@ -4,6 +4,7 @@ import json
 import time
 
 from tests.cluster.hosts import run_command, service_properties
+from tests.cluster.machines import assert_system_is_configured
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.script_pods import PODS, create_script_pod, delete_script_pod
 from tests.cluster.wait import wait_until
@@ -41,6 +42,10 @@ def write_object(api):
 
 def has_run_out_of_memory(pod):
     return pod["status"].get("reason") == "Evicted" or "OOMKilled" in str(pod["status"])
+
+
+def test_kernel_and_swap_are_configured(hosts):
+    assert_system_is_configured(hosts["m1"])
 
 
 def test_kernel_prefers_the_units_to_pods(hosts):

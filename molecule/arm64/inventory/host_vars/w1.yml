@@ -1,1 +1,1 @@
-../../../server/inventory/group_vars/all/server.yml
+../../../pressure/inventory/group_vars/all/server.yml

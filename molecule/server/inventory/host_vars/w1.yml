@@ -1,3 +1,0 @@
----
-# The master keeps the default, so the scenario tests both modes.
-workers_kube_proxy_config: {mode: ipvs}
