@@ -14,11 +14,6 @@ from tests.cluster.playbook import assert_ok, run_playbook, smoke_test_results
 FORWARDING_RULE = "sysctl_net_ipv4_ip_forward"
 
 
-def assert_smoke_test_passes(inventory):
-    run = assert_ok(run_playbook("smoke_test", inventory=inventory))
-    assert set(smoke_test_results(run)) == {"passed"}, run.last_lines
-
-
 def read_findings(inventory, directory):
     run_playbook("status", f"--extra-vars=status_directory={directory}", inventory=inventory)
     return json.loads((directory / "status.json").read_text())["findings"]
@@ -31,10 +26,6 @@ def test_upgrade(inventory, api):
     assert read_version() == f"v{versions.PREVIOUS['kubernetes']}"
     assert_ok(run_playbook("upgrade", inventory=inventory))
     assert read_version() == f"v{versions.DEFAULT['kubernetes']}"
-
-
-def test_smoke_test_passes(inventory):
-    assert_smoke_test_passes(inventory)
 
 
 @pytest.mark.usefixtures("workload")
@@ -60,10 +51,12 @@ def test_pods_work_after_a_reboot(inventory, hosts):
     """/etc/sysctl.conf still turns forwarding off."""
     boot = run_command(hosts["w1"], "cat /proc/sys/kernel/random/boot_id")
     run_command(hosts["w1"], "touch /run/reboot-required")
-    assert_ok(run_playbook("reboot", inventory=inventory))
+    run = assert_ok(run_playbook("reboot", inventory=inventory))
+    assert "w1: reboot host (/run/reboot-required exists)" in run.flat_output
     assert run_command(hosts["w1"], "cat /proc/sys/kernel/random/boot_id") != boot
     assert hosts["w1"].service("fapolicyd").is_running
-    assert_smoke_test_passes(inventory)
+    run = assert_ok(run_playbook("smoke_test", inventory=inventory))
+    assert set(smoke_test_results(run)) == {"passed"}, run.last_lines
 
 
 def test_sysctl_keeps_forwarding_on_after_the_step_of_the_page(reader, hosts):
