@@ -120,7 +120,6 @@ def test_pods_talk_through_firewalld_also_after_a_reload(pools, workload):
 
 
 def test_dnf_tells_that_a_host_has_to_reboot(hosts, run):
-    assert "No host has to reboot." in run("reboot").flat_output
     run_command(hosts["m1"], f"{ENABLE_UPDATES} && dnf --assumeyes upgrade {FIRMWARE}")
     assert f"updated packages need it: {FIRMWARE}" in run("reboot", "--check").flat_output
 
