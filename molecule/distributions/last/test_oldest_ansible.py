@@ -54,13 +54,11 @@ def test_cluster_of_a_newer_ansible_is_unchanged(run_oldest: Callable[..., Run])
     assert_unchanged(run_oldest("site"))
 
 
-def test_new_cluster_is_the_same_as_with_a_newer_ansible(run_oldest: Callable[..., Run], inventory: Path) -> None:
+def test_new_cluster_and_its_operations_give_the_same_as_a_newer_ansible(
+    run_oldest: Callable[..., Run], inventory: Path
+) -> None:
     run_oldest("reset", "--extra-vars=reset_confirmed=true")
     run_oldest("site", OPTIONS)
-    assert_unchanged(assert_ok(run_playbook("site", OPTIONS, inventory=inventory)))
-
-
-def test_operations_leave_a_cluster_that_matches_the_inventory(run_oldest: Callable[..., Run], inventory: Path) -> None:
     run_oldest("monitoring", OPTIONS)
     run_oldest("renew_certificates", OPTIONS, "--extra-vars=pki_renew=kubelet")
     run_oldest("backup", OPTIONS, "--extra-vars=pki_archive_passphrase=a-passphrase-of-the-test")
