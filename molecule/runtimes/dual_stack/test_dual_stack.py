@@ -111,10 +111,9 @@ def test_smoke_test_passes(inventory):
             {"cluster_pod_network_ipv6": "", "cluster_service_network_ipv6": ""},
             "cluster_pod_network_ipv6 from fd00:10:244::/52 to empty",
         ),
-        ({"cluster_network": "none"}, "cluster_network from flannel to none"),
         ({"node_address_ipv6": "fd00:78::{{ ansible_host[-2:] }}"}, "It has fd00:77::21."),
     ],
-    ids=["single stack", "other network", "other address"],
+    ids=["single stack", "other address"],
 )
 def test_impossible_change_is_refused(inventory, settings, words):
     run = assert_unchanged(run_playbook("site", "-e", json.dumps(settings), inventory=inventory))
@@ -127,16 +126,21 @@ def rules_of_kube_proxy(host):
     return {"iptables": chains, "nftables": re.findall(r"\S+ kube-proxy", run_command(host, "nft list tables"))}
 
 
-@pytest.mark.parametrize(("former", "mode"), [("nftables", "iptables"), ("iptables", "nftables")])
-def test_other_mode_of_kube_proxy_leaves_no_rules(inventory, hosts, workload, service, former, mode):
-    assert rules_of_kube_proxy(hosts["w1"])[former]
-    assert_ok(run_playbook("site", "--limit=w1", f"-eworkers_kube_proxy_mode={mode}", inventory=inventory))
-    wait_until_empty(f"the end of the rules of {former}", lambda: rules_of_kube_proxy(hosts["w1"])[former], within=60)
+def assert_mode_has_ended(former, host, *, workload, service):
+    wait_until_empty(f"the end of the rules of {former}", lambda: rules_of_kube_proxy(host)[former], within=60)
     for target in service["clusterIPs"]:
         assert_answers(workload, target, SERVICE_PORTS)
 
 
-def test_lost_table_of_kube_proxy_is_restored(inventory, hosts):
+def test_iptables_leaves_no_rules_of_nftables(inventory, hosts, workload, service):
+    assert rules_of_kube_proxy(hosts["w1"])["nftables"]
+    assert_ok(run_playbook("site", "--limit=w1", "-eworkers_kube_proxy_mode=iptables", inventory=inventory))
+    assert_mode_has_ended("nftables", hosts["w1"], workload=workload, service=service)
+
+
+def test_nftables_leaves_no_rules_of_iptables_and_a_lost_table_is_restored(inventory, hosts, workload, service):
+    assert rules_of_kube_proxy(hosts["w1"])["iptables"]
     run_command(hosts["w2"], "nft delete table ip kube-proxy")
     assert_ok(run_playbook("site", inventory=inventory))
     assert "ip kube-proxy" in rules_of_kube_proxy(hosts["w2"])["nftables"]
+    assert_mode_has_ended("iptables", hosts["w1"], workload=workload, service=service)

@@ -80,7 +80,7 @@ def runtime_of_nodes(api: Api) -> dict[str, str]:
 
 
 @pytest.fixture(scope="module")
-def settings(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
+def settings(tmp_path_factory: pytest.TempPathFactory, find_program: Callable[..., Path]) -> Iterator[str]:
     """The argument of a playbook that changes the runtimes. A registry has the images for CRI-O meanwhile."""
     folder = tmp_path_factory.mktemp("registry")
     with run_registry(folder) as registry:
@@ -89,6 +89,8 @@ def settings(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
             for archive in (paths.cache().artifacts / package).glob(f"*/{platform.architecture()}/{package}.tar"):
                 registry.push(archive, image_name(archive).partition("/")[2])
         variables = {
+            # The image that the nodes have. Otherwise w1 would ask upstream for the official digest before its drain.
+            "addons_coredns_image": image_name(find_program("coredns", "coredns.tar")),
             "test_runtimes": RUNTIMES,
             "test_registries": registry.as_mirror_of("registry.k8s.io"),
             "test_classes": {"recorded": {"path": "/usr/local/bin/class.sh"}},
