@@ -23,7 +23,7 @@ from tests.cluster.hosts import run_command
 from tests.cluster.playbook import Run, assert_no_warning, assert_ok, assert_unchanged, smoke_test_results
 from tests.cluster.ssh import pipe_file, ssh_command
 from tests.cluster.wait import wait_until
-from tests.manual.reader import VARIABLES, Reader, blocks
+from tests.manual.reader import EXAMPLE, VARIABLES, Reader, blocks
 
 SCENARIO = Path(__file__).resolve().parents[1]
 OLD, NEW = versions.PREVIOUS["kubernetes"], versions.CURRENT["kubernetes"]
@@ -220,6 +220,8 @@ def test_check_names_a_package_that_the_inventory_has_got_since(reader):
 def test_control_node_installs_ansible_from_the_bundle(reader, addresses, far_side, tmp_path):
     with tarfile.open(tmp_path / "luggage.tar", "w") as tar:
         tar.add(reader.directory / "inventory", f"{DIRECTORY}/inventory")
+        for name in ("ansible.cfg", "site.yml"):
+            tar.add(EXAMPLE / name, f"{DIRECTORY}/{name}")
         tar.add(paths.cache().key, f"/root/{paths.cache().key.relative_to(Path.home())}")
     pipe_file(addresses["control"], file=tmp_path / "luggage.tar", command="tar -xf - -C /")
     pipe_file(addresses["control"], file=reader.directory / "bundle.tar", command=f"cat > {DIRECTORY}/bundle.tar")
