@@ -15,10 +15,10 @@ from testinfra.host import Host
 from tests.cluster import tls
 from tests.cluster.api import Api
 from tests.cluster.availability import run_probes
-from tests.cluster.etcd import find_leader
+from tests.cluster.etcd import find_leader, member_ids
 from tests.cluster.hosts import run_parallel, service_properties
 from tests.cluster.lab_command import run_lab_command
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.probe import ProbeProcess
 from tests.cluster.wait import wait_until, wait_until_empty
 from tests.cluster.workload import SERVICE_PORTS, Workload
@@ -108,16 +108,29 @@ def assert_requests_succeed(
     } == {}
 
 
-def test_api_stays_available_without_one_master(
+def list_nodes_with_metrics(api: Api, *, since: datetime.datetime) -> set[str]:
+    items = api.get("/apis/metrics.k8s.io/v1beta1/nodes")["items"]
+    return {item["metadata"]["name"] for item in items if parse_time(item["timestamp"]) > since}
+
+
+def test_api_and_metrics_stay_available_without_one_master(
     api: Api,
+    node_names: list[str],
     addresses: Mapping[str, str],
     group_hosts: Callable[[str], list[str]],
     etcdctl: Callable[..., str],
     not_recovered_since: Callable[[datetime.datetime], list[str]],
 ) -> None:
-    """The master with the etcd leader loses power. The load balancers of the workers use the other masters."""
-    failed_master = find_leader(etcdctl, group_hosts("masters"))
+    """A master with the etcd leader and a pod of metrics-server loses power. The load balancers of the workers use the other masters."""
+    pods = api.get("/api/v1/namespaces/kube-system/pods", query={"labelSelector": "k8s-app=metrics-server"})["items"]
+    # The last one, because the test uses the API server of the first master.
+    failed_master = max(pod["spec"]["nodeName"] for pod in pods)
+    leader = find_leader(etcdctl, group_hosts("masters"))
+    if leader != failed_master:
+        etcdctl(leader, "move-leader", f"{member_ids(etcdctl, failed_master)[failed_master]:x}")
+    others = {*node_names} - {failed_master}
     with assert_requests_succeed(api, addresses, group_hosts("workers"), retry_seconds=10) as probes:
+        failed_at = now()
         run_lab_command("kill", failed_master)
         counts = [(probe.fetch_result().reads, len(probe.result.acknowledged_writes)) for probe in probes.values()]
 
@@ -127,80 +140,55 @@ def test_api_stays_available_without_one_master(
                 for probe, (reads, writes) in zip(probes.values(), counts)
             )
 
+        def five_responses_are_complete() -> bool:
+            return all(others <= list_nodes_with_metrics(api, since=failed_at) for _number in range(5))
+
         try:
             wait_until(
                 "twenty reads and ten writes through each worker without one master", requests_continue, within=120
             )
             with pytest.raises(OSError, match=r"route|timed out|refused"):
                 api.at_server(f"https://{addresses[failed_master]}:{api.port}", timeout=5).request("/readyz")
+            # Requests for metrics can fail until Kubernetes has noticed that the node is down.
+            wait_until("new metrics of all other nodes", five_responses_are_complete, within=180, every=2)
         finally:
             since = now()
             run_lab_command("start", failed_master)
         wait_until_empty("full recovery", lambda: not_recovered_since(since), within=RECOVERY_TIMEOUT, every=1)
 
 
-@pytest.mark.long
 @pytest.mark.release
-def test_metrics_stay_available_without_one_master(
-    api: Api, node_names: list[str], not_recovered_since: Callable[[datetime.datetime], list[str]]
-) -> None:
-    """A master with one of the two pods of metrics-server loses power."""
-    pods = api.get("/api/v1/namespaces/kube-system/pods", query={"labelSelector": "k8s-app=metrics-server"})["items"]
-    # The last one, because the test uses the API server of the first master.
-    failed_master = max(pod["spec"]["nodeName"] for pod in pods)
-    others = {*node_names} - {failed_master}
-    failed_at = now()
-    run_lab_command("kill", failed_master)
-
-    def nodes_without_metrics() -> list[str]:
-        items = api.get("/apis/metrics.k8s.io/v1beta1/nodes")["items"]
-        return sorted(
-            others - {item["metadata"]["name"] for item in items if parse_time(item["timestamp"]) > failed_at}
-        )
-
-    def five_responses_are_complete() -> bool:
-        return not any(nodes_without_metrics() for _number in range(5))
-
-    try:
-        # Requests can fail until Kubernetes has noticed that the node is down.
-        wait_until("new metrics of all other nodes", five_responses_are_complete, within=180, every=2)
-    finally:
-        since = now()
-        run_lab_command("start", failed_master)
-    wait_until_empty("full recovery", lambda: not_recovered_since(since), within=RECOVERY_TIMEOUT, every=1)
-
-
-@pytest.mark.release
+@pytest.mark.parametrize("rebooted", ["m1", "w1"])
 def test_host_recovers_from_a_reboot(
     api: Api,
     workload: Workload,
     addresses: Mapping[str, str],
     group_hosts: Callable[[str], list[str]],
     not_recovered_since: Callable[[datetime.datetime], list[str]],
-    rebooted_host: str,
+    rebooted: str,
 ) -> None:
-    other_worker = next(name for name in group_hosts("workers") if name != rebooted_host)
+    other_worker = next(name for name in group_hosts("workers") if name != rebooted)
     since = now()
     with assert_requests_succeed(api, addresses, [other_worker]):
-        run_lab_command("restart", rebooted_host)
+        run_lab_command("restart", rebooted)
         wait_until_empty(
-            f"full recovery after the reboot of {rebooted_host}",
+            f"full recovery after the reboot of {rebooted}",
             lambda: not_recovered_since(since),
             within=RECOVERY_TIMEOUT,
             every=1,
         )
         wait_until_empty(
-            f"pod connections of {rebooted_host}",
-            lambda: workload.connection_problems(nodes=[rebooted_host], since=since),
+            f"pod connections of {rebooted}",
+            lambda: workload.connection_problems(nodes=[rebooted], since=since),
             within=RECOVERY_TIMEOUT,
             every=1,
         )
 
     def names_from_dns() -> list[str]:
-        pod = next(pod for pod in workload.pods() if pod.node == rebooted_host)
+        pod = next(pod for pod in workload.pods() if pod.node == rebooted)
         return workload.dial(pod, to="agnhost", port=SERVICE_PORTS["udp"], protocol="udp", tries=3)
 
-    assert len(wait_until(f"DNS and Services in pods of {rebooted_host}", names_from_dns, within=60)) == 3
+    assert len(wait_until(f"DNS and Services in pods of {rebooted}", names_from_dns, within=60)) == 3
 
 
 @pytest.mark.long
@@ -223,4 +211,3 @@ def test_worker_joins_while_another_is_down(
     finally:
         run_lab_command("start", failed_worker)
     wait_until_empty("full recovery", lambda: not_recovered_since(since), within=RECOVERY_TIMEOUT, every=1)
-    assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))

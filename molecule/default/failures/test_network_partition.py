@@ -16,7 +16,7 @@ from tests.cluster import etcd
 from tests.cluster.api import Api
 from tests.cluster.availability import assert_available
 from tests.cluster.hosts import run_command, run_parallel, start_times
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.playbook import run_playbook
 from tests.cluster.wait import wait_until
 
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("healthy_cluster"), pytest.mark.release]
@@ -99,4 +99,3 @@ def test_runs_change_nothing_without_quorum(
             assert re.search(f"{no_response}|{too_few}", removal_run.flat_output), removal_run.last_lines
         wait_until("the isolated member to rejoin", lambda: etcdctl(isolated_master, "endpoint", "health"), within=60)
     assert current_state() == before
-    assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))

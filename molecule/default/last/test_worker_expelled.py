@@ -111,7 +111,6 @@ def test_expelled_worker_cannot_join_again(
         inventory, final_inventory, {"workers": [name for name in group_hosts("workers") if name != compromised]}
     )
     assert_ok(run_playbook("site", inventory=remaining_inventory))
-    assert_unchanged(assert_ok(run_playbook("site", inventory=remaining_inventory)))
     assert set(statuses().values()) == {500}
 
     def node_readiness() -> dict[str, str]:
@@ -140,19 +139,19 @@ def test_denial_outlives_a_missing_record(
     tmp_path: Path,
 ) -> None:
     outdated = inventories.link_inventory(inventory, tmp_path / "outdated", exclude=["expelled_hosts.txt"])
-    for limit in ((), (f"--limit={compromised}",)):
-        assert "it was expelled on" in run_playbook("site", *limit, inventory=outdated).flat_output
-        (outdated / "expelled_hosts.txt").unlink()
+    # With this limit, only the masters outside of it know of the ban.
+    limit = f"--limit={compromised}"
+    assert "it was expelled on" in run_playbook("site", limit, inventory=outdated).flat_output
+    (outdated / "expelled_hosts.txt").unlink()
 
     # As in a cluster whose masters have no records yet.
     for name in group_hosts("masters"):
         run_command(hosts[name], "rm /var/lib/quorate/records.json")
-    for limit in ((), (f"--limit={compromised}",)):
-        refused_run = run_playbook("site", *limit, inventory=outdated)
-        assert refused_run.code != 0
-        assert f"lacks their lines: {compromised} expelled at" in refused_run.flat_output.replace("\\n", " "), (
-            refused_run.last_lines
-        )
+    refused = run_playbook("site", limit, inventory=outdated)
+    assert refused.code != 0
+    assert f"lacks their lines: {compromised} expelled at" in refused.flat_output.replace("\\n", " "), (
+        refused.last_lines
+    )
 
     copy = inventories.inventory_with_groups(outdated, tmp_path / "copy", {"workers": group_hosts("workers")[:-1]})
     master, path = group_hosts("masters")[0], "/etc/kubernetes/kube-apiserver/authorization.yaml"

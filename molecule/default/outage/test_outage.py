@@ -55,6 +55,19 @@ def assert_not_broken(inventory):
     assert_ok(run_playbook("status", "--extra-vars=status_wait=180", inventory=inventory))
 
 
+def assert_smoke_test_passes(api, inventory):
+    def list_names():
+        paths = ("/api/v1/namespaces", "/apis/scheduling.k8s.io/v1/priorityclasses")
+        return {one["metadata"]["name"] for path in paths for one in api.get(path)["items"]}
+
+    before = list_names()
+    run = assert_unchanged(assert_ok(run_playbook("smoke_test", inventory=inventory)))
+    assert smoke_test_results(run) == ["passed"] * 9, run.last_lines
+    assert "20 paths between nodes" in run.output, run.last_lines
+    assert "affinity and taints" in run.output, run.last_lines
+    assert list_names() <= before
+
+
 def test_masters_reserve_resources(nodes):
     for name in MASTERS:
         capacity = nodes[name]["status"]["capacity"]
@@ -64,7 +77,7 @@ def test_masters_reserve_resources(nodes):
         assert allocatable["cpu"] != capacity["cpu"]
 
 
-def test_cluster_returns_after_a_power_cut_with_a_late_network(hosts, addresses, inventory, report):
+def test_cluster_returns_after_a_power_cut_with_a_late_network(api, hosts, addresses, inventory, report):
     masters = {name: hosts[name] for name in MASTERS}
     for name, host in masters.items():
         unit = LATE_NETWORK.format(delay=NETWORK_DELAY, address=addresses[name])
@@ -80,8 +93,7 @@ def test_cluster_returns_after_a_power_cut_with_a_late_network(hosts, addresses,
         assert count_restarts(host, "etcd") > 20
     report(f"all units were active {time.monotonic() - began:.0f} s after the network had come")
     assert_not_broken(inventory)
-    run = assert_ok(run_playbook("smoke_test", inventory=inventory))
-    assert "passed" in smoke_test_results(run)
+    assert_smoke_test_passes(api, inventory)
     assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
 
 

@@ -51,7 +51,7 @@ def repository(reader_with_helm, kubectl):
     web.stop()
 
 
-def test_chart_of_a_repository_is_installed(reader_with_helm, repository):
+def install_chart_of_a_repository(reader_with_helm, repository):
     reader = reader_with_helm.replacing({"https://charts.example.com": repository})
     reader.write("values.yml", "{replicas: 1, password: none}")
     assert "coredns" in reader.follow("chart-images").output
@@ -65,8 +65,8 @@ def test_chart_of_a_repository_is_installed(reader_with_helm, repository):
     assert "/1.4.2/" in (reader.directory / "inventory/artifacts.lock.txt").read_text(encoding="utf-8")
 
 
-def test_site_waits_until_the_operator_reports_its_object_as_ready(reader_with_helm, api):
-    """The test does the work of the operator."""
+def install_operator_and_report_its_object_as_ready(reader_with_helm, api):
+    """The test does the work of the operator, and site has to wait for it."""
     shutil.copytree(FILES / "operator", reader_with_helm.directory / "inventory/charts/operator")
     database = "{apiVersion: example.com/v1, kind: Database, metadata: {name: orders}}"
     reader_with_helm.write("inventory/manifests/database.yml", database)
@@ -79,3 +79,8 @@ def test_site_waits_until_the_operator_reports_its_object_as_ready(reader_with_h
         merge = {"Content-Type": "application/merge-patch+json"}
         assert api.request(f"{DATABASE}/status", method="PATCH", body=ready, headers=merge).status == 200
         run.result()
+
+
+def test_chart_is_installed_and_site_waits_for_an_operator(reader_with_helm, repository, api):
+    install_chart_of_a_repository(reader_with_helm, repository)
+    install_operator_and_report_its_object_as_ready(reader_with_helm, api)

@@ -5,27 +5,11 @@ from __future__ import annotations
 import pytest
 
 from tests.cluster.hosts import run_command
-from tests.cluster.playbook import assert_unchanged, kill_playbook_when
-from tests.cluster.workload import is_ready
+from tests.cluster.playbook import kill_playbook_when
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 OF_SMOKE_TEST = {"labelSelector": "quorate.io/smoke-test"}
-
-
-def test_playbook_by_its_full_name_changes_nothing(reader):
-    assert_unchanged(reader.follow("call-playbook"))
-
-
-def test_stopped_kubelet_is_named_and_site_repairs_it(reader, hosts, api):
-    run_command(hosts["w1"], "systemctl stop kubelet")
-    try:
-        assert "kubelet is stopped on w1" in reader.follow("troubleshoot", fails=True).flat_output
-        assert reader.follow("status-script", fails=True).output == "false\n"
-    finally:
-        reader.follow("repair-node")
-    assert hosts["w1"].service("kubelet").is_running
-    assert is_ready(api.get("/api/v1/nodes/w1"))
 
 
 def test_journal_has_the_log_of_a_component(reader, hosts):

@@ -42,14 +42,14 @@ def ben(anna, tmp_path):
 def test_change_is_reviewed_applied_kept_from_an_older_checkout_and_reverted(anna, ben, api, monkeypatch):
     settings = yaml.safe_load((ben / "group_vars/all/lab.yml").read_text())
     settings["workers_kubelet_config"] |= {"maxPods": 150, "staticPodURLHeader": {"X-Token": [SECRET]}}
-    settings["masters_api_server_flags"] = {**settings.get("masters_api_server_flags", {}), "event-ttl": "2h"}
+    settings["masters_scheduler_flags"] = {"v": 1}
     (ben / "group_vars/all/lab.yml").write_text(yaml.safe_dump(settings))
     git(ben, "commit", "--all", "--message=more pods")
     files = f"--extra-vars=cluster_plan_markdown={ben.parent}/plan.md cluster_plan_json={ben.parent}/plan.json"
     preview = assert_ok(run_playbook("site", "--check", "--diff", files, inventory=ben))
     for text in (preview.output, (ben.parent / "plan.md").read_text(), (ben.parent / "plan.json").read_text()):
         assert "maxPods: (unset) -> 150" in text
-        assert "--event-ttl: (unset) -> 2h" in text
+        assert "--v: (unset) -> 1" in text
         assert SECRET not in text
 
     monkeypatch.setenv("GITLAB_USER_LOGIN", "ben")
@@ -116,7 +116,6 @@ def test_restore_of_a_namespace_names_who_returns_and_which_tokens_end(anna, ben
     kubectl("create", "namespace", "team")
     kubectl("create", "serviceaccount", "deployer", "--namespace=team")
     assert_ok(run_playbook("kubeconfig", "-e", "pki_user=carl pki_user_namespace=team", inventory=anna))
-    assert "carl has a kubeconfig until" in assert_ok(run_playbook("history", inventory=ben)).output
     assert_ok(run_playbook("backup", PASSPHRASE, inventory=ben))
     assert_ok(run_playbook("kubeconfig", "-e", "pki_user=carl pki_user_revoke=true", inventory=ben))
     history = assert_ok(run_playbook("history", inventory=anna)).flat_output

@@ -1,9 +1,10 @@
-"""A worker with a local volume is removed only on request, and keeps the data."""
+"""A worker with a local volume is removed only on request, and keeps the data. A finalizer of its Node is named."""
 
 from __future__ import annotations
 
 import json
 import re
+import shlex
 
 import pytest
 
@@ -36,10 +37,18 @@ def volume(kubectl, hosts):
 
 
 @pytest.mark.usefixtures("volume")
-def test_worker_leaves_without_its_volume_and_finds_it_again(reader, api, hosts):
+def test_worker_leaves_without_its_volume_and_finds_it_again(reader, api, hosts, kubectl):
     assert "default/orders" in reader.follow("remove-worker", fails=True).flat_output
+
+    kubectl("patch", "node", "w2", "--type=merge", '--patch={"metadata": {"finalizers": ["example.com/agent"]}}')
+    held = reader.follow("abandon-volumes", fails=True)
+    assert held.code == 2
+    assert "nothing has removed the finalizers example.com/agent" in held.flat_output, held.last_lines
+    command = held.flat_output.replace('\\"', '"').partition("remove them: kubectl ")[2].partition("}'")[0] + "}'"
+    kubectl(*shlex.split(command))
     reader.follow("abandon-volumes")
     assert api.request("/api/v1/nodes/w2").status == 404
+
     preview = reader.replacing({"--limit w3": "--limit w2 --check --diff -v", "node w3": "nodes"}).follow("add-worker")
     assert "+kind: KubeletConfiguration" in preview.output, preview.last_lines
     assert re.search(r"^\+.*topology.kubernetes.io/zone", preview.output, re.M), preview.last_lines

@@ -1,4 +1,4 @@
-"""Optional add-ons: metrics-server serves metrics, and the API server accepts the objects of Headlamp."""
+"""The optional add-on metrics-server serves metrics."""
 
 from __future__ import annotations
 
@@ -140,10 +140,3 @@ def test_pods_load_a_renewed_certificate(api: Api, hosts: Mapping[str, Host], in
     wait_until("the new certificates", lambda: served() == renewed, within=90, every=2)
     assert starts(pods()) == starts(before)
     assert api.get("/apis/metrics.k8s.io/v1beta1/nodes")["items"]
-
-
-def test_api_server_accepts_the_objects_of_headlamp(inventory: Path) -> None:
-    """In check mode, the API server validates each object in a dry run. The image cannot be pulled here."""
-    run = assert_ok(run_playbook("site", "--check", "--diff", "--extra-vars=addons_headlamp=true", inventory=inventory))
-    expected = [f"{kind} kube-system/headlamp" for kind in ("ServiceAccount", "Deployment", "Service")]
-    assert [name for name in expected if name not in run.output] == [], run.last_lines

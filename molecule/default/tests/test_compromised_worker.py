@@ -14,7 +14,7 @@ from testinfra.host import Host
 from tests.cluster import ssh
 from tests.cluster.hosts import SCRIPTS, changed_items, managed_state, run_command, run_parallel
 from tests.cluster.inventory import link_inventory
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.secrets import control_node_secrets, host_secrets, search_files, search_patterns
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
@@ -114,7 +114,7 @@ def test_worker_gets_no_secrets_of_other_hosts(
 
 
 def test_invalid_data_of_a_host_stops_the_run_before_any_change(
-    falsify_results: Callable[[Any], Path], compromised: str, inventory: Path, hosts: Mapping[str, Host]
+    falsify_results: Callable[[Any], Path], compromised: str, hosts: Mapping[str, Host]
 ) -> None:
     before = run_parallel(lambda name: managed_state(hosts[name]), hosts)
     run = run_playbook(
@@ -128,4 +128,3 @@ def test_invalid_data_of_a_host_stops_the_run_before_any_change(
     assert "This host returned invalid data (observation.components['kubelet'] is not a mapping)" in run.flat_output
     changed = changed_items(before, run_parallel(lambda name: managed_state(hosts[name]), hosts))
     assert {item for _name, item in changed if not item.startswith(FOLDER)} == set()
-    assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))

@@ -40,15 +40,20 @@ CLEAN_UP = {
 }
 
 
-@pytest.mark.parametrize("module", EXAMPLES)
-def test_example_runs(module: str, inventory: Path, tmp_path: Path) -> None:
+def build_play(module: str) -> dict[str, object]:
     tasks = yaml.safe_load(EXAMPLES[module].replace("192.0.2.", "192.168.77."))
-    play = {"hosts": "m1", "gather_facts": False, "tasks": tasks + CLEAN_UP.get(module, [])}
-    for name, text in {**OF_THE_USER, "play.yml": yaml.safe_dump([play])}.items():
+    return {"name": module, "hosts": "m1", "gather_facts": False, "tasks": tasks + CLEAN_UP.get(module, [])}
+
+
+@pytest.mark.parametrize("is_check", [False, True], ids=["real", "check mode"])
+def test_examples_run(is_check: bool, inventory: Path, tmp_path: Path) -> None:
+    plays = [build_play(module) for module in EXAMPLES if (module in IN_CHECK_MODE) == is_check]
+    assert plays
+    for name, text in {**OF_THE_USER, "play.yml": yaml.safe_dump(plays)}.items():
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).write_text(text, encoding="utf-8")
     link_inventory(inventory, tmp_path / "inventory")
-    options = ["--check"] if module in IN_CHECK_MODE else []
+    options = ["--check"] if is_check else []
     done = subprocess.run(
         ["ansible-playbook", "--inventory=inventory/hosts.yml", "play.yml", *options],
         cwd=tmp_path,

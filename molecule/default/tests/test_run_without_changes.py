@@ -49,15 +49,20 @@ def test_inventory_order_does_not_matter(
     assert changed_items(before, current_state()) == set()
 
 
-def test_check_mode_lists_a_secret_file_without_its_content(
+def test_check_mode_lists_a_secret_file_without_its_content_and_validates_headlamp(
     inventory: Path, current_state: Callable[[], Mapping[str, Any]]
 ) -> None:
-    """An additional encrypted resource changes the encryption configuration, which contains keys."""
+    """An additional encrypted resource changes the encryption configuration, which contains keys.
+
+    The API server validates each object of Headlamp in a dry run. Its image cannot be pulled here.
+    """
     before = current_state()
-    change = json.dumps({"masters_encrypted_resources": ["secrets", "configmaps"]})
+    change = json.dumps({"masters_encrypted_resources": ["secrets", "configmaps"], "addons_headlamp": True})
     run = assert_ok(run_playbook("site", "--check", "--diff", f"--extra-vars={change}", inventory=inventory))
     assert "/etc/kubernetes/kube-apiserver/encryption.yaml" in run.output
     assert secrets_in_text(run.output, control_node_secrets(inventory)) == set()
+    objects = [f"{kind} kube-system/headlamp" for kind in ("ServiceAccount", "Deployment", "Service")]
+    assert [name for name in objects if name not in run.output] == [], run.last_lines
     assert changed_items(before, current_state()) == set()
 
 

@@ -1,4 +1,4 @@
-"""The playbook smoke_test passes on a healthy cluster, names a node that does not forward, and leaves nothing."""
+"""The playbook smoke_test names a node that does not forward, and leaves nothing. It passes in test_outage.py."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from testinfra.host import Host
 
 from tests.cluster.api import Api
 from tests.cluster.hosts import run_command
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook, smoke_test_results
+from tests.cluster.playbook import run_playbook
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -20,15 +20,6 @@ def names(api: Api) -> set[str]:
     """Namespaces and PriorityClasses. Those that another test has just deleted may vanish at any time."""
     paths = ("/api/v1/namespaces", "/apis/scheduling.k8s.io/v1/priorityclasses")
     return {one["metadata"]["name"] for path in paths for one in api.get(path)["items"]}
-
-
-def test_healthy_cluster_passes(inventory: Path, api: Api) -> None:
-    before = names(api)
-    run = assert_unchanged(assert_ok(run_playbook("smoke_test", inventory=inventory)))
-    assert smoke_test_results(run) == ["passed"] * 9, run.last_lines
-    assert "20 paths between nodes" in run.output, run.last_lines
-    assert "affinity and taints" in run.output, run.last_lines
-    assert names(api) <= before
 
 
 @pytest.mark.long

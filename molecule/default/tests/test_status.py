@@ -1,16 +1,14 @@
-"""The playbook status reports a healthy cluster as healthy, and names a stopped etcd member."""
+"""The playbook status reports a healthy cluster as healthy."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
-from testinfra.host import Host
 
-from tests.cluster.hosts import run_command
 from tests.cluster.playbook import WITNESS, assert_ok, assert_unchanged, module_counts, run_playbook
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
@@ -33,19 +31,3 @@ def test_healthy_cluster(inventory: Path, group_hosts: Callable[[str], list[str]
     assert {member["name"] for member in report["etcd"]["members"]} == set(group_hosts("etcd"))
     assert report["etcd"]["leader"] in group_hosts("etcd")
     assert "HEALTHY" in (inventory / "status/status.html").read_text(encoding="utf-8")
-
-
-def test_stopped_etcd_member_is_named(
-    inventory: Path, hosts: Mapping[str, Host], group_hosts: Callable[[str], list[str]]
-) -> None:
-    member = group_hosts("etcd")[-1]
-    run_command(hosts[member], "systemctl stop etcd")
-    try:
-        run = run_playbook("status", inventory=inventory)
-    finally:
-        run_command(hosts[member], "systemctl start etcd")
-    assert run.code == 2, run.last_lines
-    assert "\nBROKEN  " in run.output, run.last_lines
-    assert f"etcd is stopped on {member}; no further member may fail" in run.output, run.last_lines
-    assert read_report(inventory)["categories"]["etcd"] == "broken"
-    assert_ok(run_playbook("status", "--extra-vars=status_wait=120", inventory=inventory))

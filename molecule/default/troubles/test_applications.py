@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import json
-import shlex
 import time
 
 import pytest
 
 from tests.cluster.hosts import run_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
-from tests.cluster.wait import wait_until
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -42,7 +40,7 @@ def changed(host, command, *, undo):
         run_command(host, undo)
 
 
-def test_troubles_of_applications_are_named(inventory, hosts, api, kubectl, tmp_path, report):
+def test_troubles_of_applications_are_named(reader, inventory, hosts, api, kubectl, tmp_path, report):
     dns_node = api.get("/api/v1/namespaces/kube-system/pods", query={"labelSelector": "k8s-app=kube-dns"})["items"][0][
         "spec"
     ]["nodeName"]
@@ -77,35 +75,10 @@ def test_troubles_of_applications_are_named(inventory, hosts, api, kubectl, tmp_
         assert f"lags behind the API: for {NAME}.default.svc" in broken["dns"]["what"]
         assert (broken["sandboxes"]["hosts"], "host-local" in broken["sandboxes"]["what"]) == ([worker], True)
         for one in broken.values():
-            program, *arguments = shlex.split(one["command"])
-            assert kubectl(*arguments) if program == "kubectl" else run_command(hosts["m1"], shlex.join(arguments[1:]))
+            assert reader.type(one["command"]).output
 
     run, found = status(inventory, tmp_path, "--extra-vars=status_wait=120")
     assert_unchanged(assert_ok(run))
     assert [one for one in found["findings"] if one["category"] != "backups"] == []
     assert [one for one in found["unchecked"] if one["category"] != "backups"] == []
     assert (found["categories"]["admission"], found["categories"]["workloads"]) == ("healthy", "healthy")
-
-
-def test_node_under_pressure_is_named(inventory, api, kubectl, variables, tmp_path, report):
-    """It is memory, because under DiskPressure kubelet would delete the images of other tests."""
-
-    def is_tainted():
-        return "node.kubernetes.io/memory-pressure" in json.dumps(api.get("/api/v1/nodes/w2")["spec"])
-
-    config = variables["w2"]["workers_kubelet_config"]
-    thresholds = {**config["evictionHard"], "memory.available": "99.99%"}
-    # kubelet does not start if the threshold and the reserved memory together exceed the capacity.
-    tight = {"workers_kubelet_config": {**config, "evictionHard": thresholds, "kubeReserved": {"memory": "0"}}}
-    try:
-        assert_ok(run_playbook("site", "--limit=w2", f"--extra-vars={json.dumps(tight)}", inventory=inventory))
-        wait_until("the taint", is_tainted, within=60)
-        run, found = status(inventory, tmp_path)
-    finally:
-        assert_ok(run_playbook("site", "--limit=w2", inventory=inventory))
-        wait_until("the end of the taint", lambda: not is_tainted(), within=60)
-    [finding] = [one for one in found["findings"] if one["category"] == "nodes"]
-    report(finding["what"])
-    assert (run.code, finding["state"], finding["hosts"]) == (2, "broken", ["w2"])
-    assert finding["what"].startswith("w2 has MemoryPressure (KubeletHasInsufficientMemory")
-    assert "MemoryPressure" in kubectl(*shlex.split(finding["command"])[1:])

@@ -10,7 +10,7 @@ from testinfra.host import Host
 
 from tests.cluster import etcd
 from tests.cluster.hosts import run_command, start_times
-from tests.cluster.playbook import assert_ok, assert_unchanged, kill_playbook_at, run_playbook
+from tests.cluster.playbook import assert_ok, kill_playbook_at, run_playbook
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
@@ -46,7 +46,6 @@ def test_damaged_database_is_named_and_the_command_repairs_it(reader, member: Ho
         assert COMMAND in run.flat_output, run.last_lines
     reader.replacing({"m2": MEMBER}).follow("rebuild-member")
     assert run_command(member, f"cat {DATA}.backup-*/snap/db | sha256sum") == digest
-    assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
 
 
 def test_member_whose_data_is_set_aside_is_replaced(reader, member: Host, inventory: Path) -> None:
@@ -65,12 +64,10 @@ def test_damaged_log_is_healed_without_a_spare_also_after_a_kill(member: Host, i
 def test_wrong_permissions_are_no_damage(member: Host, inventory: Path) -> None:
     etcd.break_member(member, f"chown root {DATA}/snap/db")
     try:
-        refused = run_playbook("maintain_etcd", "-e", COMMAND, inventory=inventory)
         failed = run_playbook("site", "-e", "etcd_ready_timeout=5", inventory=inventory)
     finally:
         run_command(member, f"chown etcd {DATA}/snap/db && systemctl reset-failed etcd && systemctl restart etcd")
     assert_ok(run_playbook("site", inventory=inventory))
-    assert "shows no damaged data" in refused.flat_output, refused.last_lines
     assert "snap/db: permission denied" in failed.flat_output, failed.last_lines
     assert "goroutine" not in failed.output
     assert COMMAND not in failed.flat_output

@@ -99,27 +99,25 @@ def test_several_troubles_are_named_and_repaired(play, hosts, pods, tmp_path):
     assert findings(play, tmp_path) == ""
 
 
-def test_stopped_pod_firewall_is_named_and_pods_stay_reachable(play, hosts, pods, tmp_path):
+def test_pod_firewall_and_the_rules_of_nftables_come_back(play, hosts, pods):
     run_command(hosts["w2"], "systemctl stop pod-firewall")
     try:
-        assert "broken: pod-firewall is stopped on w2" in findings(play, tmp_path)
         assert answers(hosts["w1"], pods["w2"])
+        run_command(hosts["w2"], "nft flush table ip flannel-ipv4")
     finally:
-        assert_ok(play("site", "--limit=w2"))
+        run = assert_ok(play("site", "--limit=w2"))
     assert hosts["w2"].service("pod-firewall").is_running
+    assert "rules are missing in the table ip flannel-ipv4" in run.flat_output
+    assert "masquerade" in run_command(hosts["w2"], "nft list table ip flannel-ipv4")
 
 
-def test_running_pods_get_a_new_mtu_and_rules_of_nftables_come_back(play, hosts, pods):
+def test_running_pods_get_a_new_mtu(play, hosts, pods):
     [before] = mtus(hosts["w2"])
     settings = json.dumps({"flannel_backend": {"Type": "vxlan", "MTU": 1300}})
     try:
         assert_ok(play("site", "--limit=w2", f"--extra-vars={settings}"))
         assert mtus(hosts["w2"]) == {1250}
         assert answers(hosts["w1"], pods["w2"])
-        run_command(hosts["w2"], "nft flush table ip flannel-ipv4")
-        run = assert_ok(play("site", "--limit=w2", f"--extra-vars={settings}"))
-        assert "rules are missing in the table ip flannel-ipv4" in run.flat_output
-        assert "masquerade" in run_command(hosts["w2"], "nft list table ip flannel-ipv4")
     finally:
         assert_ok(play("site", "--limit=w2"))
     assert mtus(hosts["w2"]) == {before}

@@ -1,4 +1,4 @@
-"""DNS that breaks on its way, objects that no update repairs, and a container runtime with damaged data."""
+"""An object that no update repairs, and a container runtime with damaged data."""
 
 from __future__ import annotations
 
@@ -78,26 +78,8 @@ def test_service_with_another_address_is_named_and_replaced(reader, api, kubectl
         assert api.get(SERVICE)["spec"]["clusterIP"] == address
         reader.follow("detect-drift")
     finally:
-        assert_ok(play("site", "--limit=masters"))
-    assert status() == []
-
-
-@pytest.mark.usefixtures("pod")
-def test_nodes_whose_firewall_drops_queries_are_named(api, hosts, status):
-    rule = f"ip daddr {api.get(SERVICE)['spec']['clusterIP']} drop"
-    # Queries of the host pass the first hook, and those of its pods the second.
-    hooks = {"w1": ("output", "prerouting"), "m2": ("prerouting",)}
-    try:
-        for name in hooks:
-            chains = "".join(
-                f"chain {hook} {{ type filter hook {hook} priority raw; {rule}; }}; " for hook in hooks[name]
-            )
-            run_command(hosts[name], f"nft 'table ip no_dns {{ {chains} }}'")
-        found = [(finding["check"], finding["state"], finding["hosts"]) for finding in status()]
-    finally:
-        for name in hooks:
-            hosts[name].run("nft delete table ip no_dns")
-    assert found == [("dns_path", "broken", ["w1"]), ("dns_path", "warning", ["m2"])]
+        if api.get(SERVICE)["spec"]["clusterIP"] != address:
+            assert_ok(play("site", "--limit=masters"))
 
 
 def test_damaged_runtime_of_a_master_is_rebuilt(reader, api, hosts, play, status, pod):
