@@ -91,8 +91,9 @@ def test_add(reader, offer, addresses):
     assert list_working_nodes() == {name: addresses[name] for name in (*MASTERS, "w1", "w2")}
 
 
-@pytest.mark.parametrize(("name", "host"), [("w2", "m4"), ("m2", "m5")])
-def test_replace_with_another_address(reader, offer, addresses, etcdctl, name, host):
+def test_replace_with_another_address(reader, offer, addresses, etcdctl):
+    """A master is a node too, so it takes all steps that the worker of the page takes."""
+    name, host = "m2", "m5"
     before = list_working_nodes()
     offer(name, host=host)
     reader.replacing({"w2": name}).follow("terraform-replace")

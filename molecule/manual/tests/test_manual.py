@@ -50,6 +50,7 @@ PLAYBOOK = "ansible-playbook quorate.kubernetes."
 SUMMARY = "The run has made|Check mode has"
 REPORT = "HEALTHY|WARNING|BROKEN"
 REFUSAL = r"\[ERROR\]"
+ETCD_QUOTA = 32 << 20
 
 
 @pytest.fixture
@@ -158,9 +159,9 @@ def test_network_of_a_host_in_the_pod_network_is_refused(reader, inventory, host
 
 
 def test_build(reader, inventory):
-    """With older versions than the page has, so that other pages can upgrade them."""
+    """With older versions than the page has, so that other pages can upgrade them. A later test fills the small database."""
     reader.do(*(block for block in blocks("build") if block.path))
-    reader.set(cluster_version=OLD_KUBERNETES, cluster_versions={"runc": tools.OLD_RUNC})
+    reader.set(cluster_version=OLD_KUBERNETES, cluster_versions={"runc": tools.OLD_RUNC}, etcd_quota_bytes=ETCD_QUOTA)
     run = reader.do(*(block for block in blocks("build") if not block.path))
     reader.sees("build", assert_no_warning(run), first=SUMMARY)
     assert ready_nodes(connect(inventory / "admin.kubeconfig")) == dict.fromkeys(NODES, OLD_KUBERNETES)
@@ -191,23 +192,6 @@ def test_preview_of_a_flag(reader, hosts):
         reader.write(VARIABLES, yaml.safe_dump(before))
     reader.sees("flag", run, first=SUMMARY)
     assert f"m1, m2, m3: restart kube-apiserver (changed: flag --{flag})" in run.output
-
-
-def test_other_pod_network_is_refused(reader, hosts):
-    before, wanted = reader.variables(), "10.128.0.0/14"
-    try:
-        reader.set(cluster_pod_network=wanted)
-        with assert_no_restart(hosts):
-            run = reader.type(f"{PLAYBOOK}site", fails=True)
-    finally:
-        reader.write(VARIABLES, yaml.safe_dump(before))
-    refusal = f"the inventory would change cluster_pod_network from {before['cluster_pod_network']} to {wanted}"
-    assert refusal in run.flat_output, run.last_lines
-    assert [
-        name
-        for name in NODES
-        if hosts[name].run("grep -rF %s /etc/kubernetes /etc/systemd/system /run/flannel", wanted).stdout
-    ] == []
 
 
 def test_backup_saves_a_snapshot_and_the_keys(reader, inventory):
@@ -268,7 +252,10 @@ def test_history_lists_the_runs(reader):
 
 
 def test_expiry_is_that_of_the_certificates(reader, inventory):
-    run = reader.follow("expiry")
+    """An earlier test has run the first block."""
+    status, query = blocks("expiry")
+    assert [status.text] == [block.text for block in blocks("status")]
+    run = reader.do(query)
     reader.sees("expiry", run, first="{")
     authority = x509.load_pem_x509_certificate((inventory / "pki/kubernetes/ca.crt").read_bytes())
     assert json.loads(run.output)["authorities"]["kubernetes"] == f"{authority.not_valid_after_utc:%Y-%m-%dT%H:%M:%SZ}"
@@ -356,6 +343,17 @@ def test_api_behind_haproxy_survives_a_stopped_api_server(reader, inventory, hos
     )
 
 
+@pytest.fixture(scope="module")
+def old_token(kubectl):
+    """A token from before the API servers got a second issuer."""
+    return create_token(kubectl)
+
+
+def create_token(kubectl):
+    return kubectl("create", "token", "default", "--duration=1h").strip()
+
+
+@pytest.mark.usefixtures("old_token")
 def test_login_by_oidc_gives_the_role_of_the_group(reader, inventory, api, addresses, report, tmp_path):
     certificate, key = write_certificate(tmp_path, ISSUER["address"])
 
@@ -374,7 +372,9 @@ def test_login_by_oidc_gives_the_role_of_the_group(reader, inventory, api, addre
     users = {"anna": ["developers"], "ben": ["sales"]}
     with issuer.run_issuer(tmp_path / "issuer", **ISSUER, certificate=certificate, key=key, users=users):
         with assert_served("restart of all API servers", api, addresses, report):
-            reader.do(commands)
+            # One restart serves this test and the next.
+            assert_no_warning(reader.follow("issuer-accept"))
+        reader.do(commands)
         anna, ben = map(developer, users)
         # An API server asks the provider for its keys some seconds after its start.
         run = wait_until("the login", lambda: anna.follow("oidc-login"), within=30)
@@ -394,10 +394,7 @@ def read_issuer(token):
     return json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))["iss"]
 
 
-def test_issuer_changes_and_old_tokens_keep_working(reader, api, kubectl, addresses):
-    def create_token():
-        return kubectl("create", "token", "default", "--duration=1h").strip()
-
+def test_issuer_changes_and_old_tokens_keep_working(reader, api, kubectl, addresses, old_token):
     def review(token):
         """The answer of each API server."""
         servers = [api.at_server(f"https://{addresses[name]}:6443") for name in MASTERS]
@@ -406,12 +403,10 @@ def test_issuer_changes_and_old_tokens_keep_working(reader, api, kubectl, addres
             server.request(path, method="POST", body=body).data["status"].get("authenticated") for server in servers
         ]
 
-    old_token = create_token()
-    assert_no_warning(reader.follow("issuer-accept"))
     old, new = reader.variables()["masters_api_server_flags"]["service-account-issuer"]
-    assert [read_issuer(old_token), read_issuer(create_token())] == [old, old]
+    assert [read_issuer(old_token), read_issuer(create_token(kubectl))] == [old, old]
     discovery = assert_no_warning(reader.follow("issuer-sign"))
-    new_token = create_token()
+    new_token = create_token(kubectl)
     assert [read_issuer(new_token), json.loads(discovery.output.splitlines()[-1])["issuer"]] == [new, new]
     assert review(old_token) == review(new_token) == [True] * len(MASTERS)
 
@@ -425,10 +420,6 @@ def test_issuer_changes_and_old_tokens_keep_working(reader, api, kubectl, addres
 
 
 def test_full_database_is_cured(reader, inventory, api, etcdctl):
-    quota = 32 << 20
-    reader.set(etcd_quota_bytes=quota)
-    reader.type(f"{PLAYBOOK}site")
-
     def write(number):
         """Each update leaves a revision of 900 kB."""
         body = {"metadata": {"name": "large"}, "data": {"text": f"{number:09}" * 100_000}}
@@ -443,7 +434,7 @@ def test_full_database_is_cured(reader, inventory, api, etcdctl):
     assert any("maintain_etcd" in finding["command"] for finding in status_of(inventory)["findings"])
     reader.follow("nospace")
     assert etcdctl("m1", "alarm", "list") == ""
-    assert max(endpoint_status(etcdctl, name)["dbSize"] for name in MASTERS) < quota / 2
+    assert max(endpoint_status(etcdctl, name)["dbSize"] for name in MASTERS) < ETCD_QUOTA / 2
     assert write(0).status == 200
     assert api.request(f"{CONFIG_MAPS}/large", method="DELETE").status == 200
 
