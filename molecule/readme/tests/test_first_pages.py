@@ -1,4 +1,4 @@
-"""An ordinary user pastes the blocks of the first pages. Only the addresses and the settings of the lab differ.
+"""An ordinary user pastes the blocks of the first pages. Only the hosts and the settings of the lab differ.
 
 Each test continues from the state that the previous one left.
 """
@@ -24,7 +24,10 @@ from tests.cluster.secrets import TEST_SECRET
 from tests.manual import new_user
 from tests.manual.reader import blocks
 
-NODES = ["m1", "m2", "m3", "w1", "w2"]
+NODES = ["m1", "w1"]
+# The scenario manual builds all five hosts of the pages.
+LEFT_OUT = {"m2": "192.0.2.12", "m3": "192.0.2.13", "w2": "192.0.2.22"}
+REAL = {"192.0.2.": "192.168.77."} | {f"    {name}: {{ansible_host: {at}}}\n": "" for name, at in LEFT_OUT.items()}
 PLAYBOOK = "ansible-playbook quorate.kubernetes."
 EXAMPLE_FILES = ["ansible.cfg", "inventory/group_vars/all.yml", "inventory/hosts.yml", "site.yml"]
 INSTALLED = ".ansible/collections/ansible_collections/quorate/kubernetes"
@@ -37,7 +40,7 @@ def create_user(kubectl, ansible=""):
     cache = paths.cache()
     with (
         tempfile.TemporaryDirectory(prefix="quorate-") as folder,
-        new_user.create(Path(folder), ansible=ansible, real={"192.0.2.": "192.168.77."}) as user,
+        new_user.create(Path(folder), ansible=ansible, real=REAL) as user,
     ):
         user.give(kubectl, "bin/kubectl")
         user.give(cache.key, ".ssh/id_ed25519")
@@ -86,7 +89,7 @@ class TestTutorialWithTheOldestAnsible:
             yield user
         run_lab_command("replace", *NODES)
 
-    def test_five_nodes_are_ready(self, user):
+    def test_nodes_are_ready(self, user):
         user.follow("install")
         assert f"core {OLDEST_ANSIBLE}." in user.type("ansible --version").output
         user.do(*(block for block in blocks("build") if block.path))
@@ -140,7 +143,7 @@ class TestReadme:
         return list_package(user)
 
     @pytest.mark.usefixtures("package")
-    def test_five_nodes_are_ready_and_the_smoke_test_passes(self, user):
+    def test_nodes_are_ready_and_the_smoke_test_passes(self, user):
         add_settings_of_the_lab(user)
         run = user.follow("readme-build")
         assert list_ready_nodes(run) == NODES
