@@ -6,7 +6,7 @@ import uuid
 
 import pytest
 
-from tests.cluster.hosts import run_command
+from tests.cluster.hosts import run_command, run_parallel
 from tests.cluster.playbook import assert_ok, run_playbook
 from tests.cluster.wait import wait_until
 from tests.cluster.workload import NAMESPACE, PORTS
@@ -33,12 +33,17 @@ def restart_coredns(kubectl):
     kubectl("rollout", "status", *COREDNS)
 
 
+@pytest.fixture(scope="module", autouse=True)
+def _dnsmasq(hosts):
+    command = "apt-get update && apt-get install --yes --no-install-recommends dnsmasq-base"
+    run_parallel(lambda name: run_command(hosts[name], command), hosts)
+
+
 @pytest.fixture
 def name_servers(hosts, addresses, workload, kubectl):
     """Each host runs one. All names of the domain lead to a pod of the workload."""
     records = f"/{DOMAIN}/{workload.pods()[0].address}"
     for name, host in hosts.items():
-        run_command(host, "apt-get update && apt-get install --yes --no-install-recommends dnsmasq-base")
         run_command(host, "cp /etc/resolv.conf /root/resolv.conf")
         run_command(host, START_SERVER, addresses[name], records)
     use_name_server(hosts, addresses[OLD])
