@@ -1,5 +1,5 @@
 ---
-# Certificates, CAs and keys are replaced while clients use the cluster. Then two control nodes work on it.
+# Certificates, CAs and keys are replaced while clients use the cluster. Then two control nodes compete for its lock.
 scenario:
   name: rotate
   test_sequence:

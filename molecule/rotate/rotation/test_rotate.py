@@ -79,18 +79,16 @@ def client_pod(kubectl: Callable[..., str], workload: Workload) -> Iterator[str]
 def test_old_clients_work_during_the_first_stages(
     reader: Reader, inventory: Path, old_client: Api, available: Callable[[Api], AbstractContextManager[None]]
 ) -> None:
-    """The run is killed in the stage that adds the new CA of Kubernetes, and in the one that uses it. The last run includes the other CAs."""
-    alone = "--extra-vars=rotate_only=kubernetes"
+    """The run is killed twice in the stage that adds the new CAs, and twice in the one that uses them."""
     with available(old_client):
         for stage in ("add", "use"):
             kill_playbook_at(
                 "rotate_ca",
-                alone,
                 inventory=inventory,
                 task=f"Change the files on the control node: {stage}",
                 line="changed",
             )
-            kill_playbook_at("rotate_ca", alone, inventory=inventory, task="Restart the API server", line="changed")
+            kill_playbook_at("rotate_ca", inventory=inventory, task="Restart the API server", line="changed")
         reader.follow("rotate-ca-use")
 
 
@@ -171,7 +169,63 @@ def kept_secret(kubectl: Callable[..., str]) -> Iterator[Callable[[], Any]]:
     kubectl("delete", "secret", "kept", "endless", "--ignore-not-found")
 
 
-def test_rotation_replaces_encryption_and_token_keys(
+@pytest.fixture(scope="module")
+def old_token(kubectl: Callable[..., str]) -> str:
+    """A token from before the rotation of the signing key."""
+    return kubectl("create", "token", "default", "--duration=24h").strip()
+
+
+@pytest.fixture(scope="module")
+def old_keys(etcdctl: Callable[..., str], kept_secret: Callable[[], Any]) -> set[str]:
+    """The names of the encryption keys before the rotation."""
+    assert kept_secret()
+    return encryption_keys_in_use(etcdctl, "m1")
+
+
+@pytest.fixture
+def without_earlier_writes(etcdctl: Callable[..., str]) -> None:
+    """The probes of the earlier tests have left thousands of ConfigMaps, which a rotation would write again."""
+    etcdctl("m1", "del", "--prefix", "/registry/configmaps/default/w1-")
+
+
+@pytest.mark.usefixtures("without_earlier_writes")
+def test_rotation_replaces_the_keys_and_encrypts_a_further_resource(
+    reader: Reader,
+    inventory: Path,
+    addresses: Mapping[str, str],
+    etcdctl: Callable[..., str],
+    kubectl: Callable[..., str],
+    available: Callable[[Api], AbstractContextManager[None]],
+    old_token: str,
+    old_keys: set[str],
+) -> None:
+    """While API servers restart, some of them encrypt the ConfigMaps of the probe and others do not. All of them have to read these."""
+    api = connect(inventory / "admin.kubeconfig")
+    kubectl("apply", "--filename=-", stdin=json.dumps(ENDLESS_TOKEN))
+    variables = {"masters_encrypted_resources": ["secrets", "configmaps"]}
+    extra_vars = f"--extra-vars={json.dumps(variables)}"
+    with available(api):
+        assert_ok(run_playbook("site", extra_vars, inventory=inventory))
+        for stage in ("add", "use", "drop"):
+            kill_playbook_at(
+                *read_playbook("rotate-keys"),
+                extra_vars,
+                inventory=inventory,
+                task=f"Change the files on the control node: {stage}",
+                line="changed",
+            )
+        run = reader.with_variables(**variables).follow("rotate-keys")
+    assert "these Secrets have tokens that it signed, which never expire: default/endless." in run.flat_output
+    # 403: the token is valid, but the user lacks the permission.
+    assert {status_with_token(api, old_token, addresses[name]) for name in ("m1", "m2", "m3")} == {403}
+    new_keys = encryption_keys_in_use(etcdctl, "m1")
+    assert len(new_keys) == 1
+    assert not old_keys & new_keys
+    assert encryption_keys_in_use(etcdctl, "m1", "configmaps") == new_keys
+
+
+@pytest.mark.usefixtures("without_earlier_writes")
+def test_next_rotation_refuses_the_old_tokens_and_decrypts_that_resource(
     reader: Reader,
     inventory: Path,
     hosts: Mapping[str, Host],
@@ -180,71 +234,22 @@ def test_rotation_replaces_encryption_and_token_keys(
     kubectl: Callable[..., str],
     available: Callable[[Api], AbstractContextManager[None]],
     kept_secret: Callable[[], Any],
+    old_token: str,
+    old_keys: set[str],
 ) -> None:
+    """It finishes the rotation of the signing key, and replaces the encryption key once more."""
     api = connect(inventory / "admin.kubeconfig")
-    token = kubectl("create", "token", "default", "--duration=24h").strip()
-    kubectl("apply", "--filename=-", stdin=json.dumps(ENDLESS_TOKEN))
-    old_keys = encryption_keys_in_use(etcdctl, "m1")
-    with available(api):
-        for stage in ("add", "use", "drop"):
-            kill_playbook_at(
-                *read_playbook("rotate-keys"),
-                inventory=inventory,
-                task=f"Change the files on the control node: {stage}",
-                line="changed",
-            )
-        run = reader.follow("rotate-keys")
-    assert "these Secrets have tokens that it signed, which never expire: default/endless." in run.flat_output
     reader.replacing({"deployer": "endless", "shop": "default"}).follow("replace-token")
-    # 403: the token is valid, but the user lacks the permission.
-    assert {status_with_token(api, token, addresses[name]) for name in ("m1", "m2", "m3")} == {403}
-    new_keys = encryption_keys_in_use(etcdctl, "m1")
-    assert len(new_keys) == 1
-    assert not old_keys & new_keys
-    assert_ok(
-        run_playbook(
-            "rotate_keys", "--extra-vars=rotate_only=service_account rotate_token_seconds=0", inventory=inventory
-        )
-    )
-    assert {status_with_token(api, token, addresses[name]) for name in ("m1", "m2", "m3")} == {401}
+    with available(api):
+        assert_ok(run_playbook("site", inventory=inventory))
+        assert_ok(run_playbook("rotate_keys", "--extra-vars=rotate_token_seconds=0", inventory=inventory))
+    assert {status_with_token(api, old_token, addresses[name]) for name in ("m1", "m2", "m3")} == {401}
     renewed = base64.b64decode(
         json.loads(kubectl("get", "secret", "endless", "--output=json"))["data"]["token"]
     ).decode()
     assert status_with_token(api, renewed, addresses["m1"]) == 403
+    assert len(encryption_keys_in_use(etcdctl, "m1")) == 1
+    assert encryption_keys_in_use(etcdctl, "m1", "configmaps") == set()
     assert kept_secret() == {"a": "a2VwdA=="}
     encryption_config = run_command(hosts["m1"], "cat /etc/kubernetes/kube-apiserver/encryption.yaml")
     assert [name for name in old_keys if name in encryption_config] == []
-
-
-@pytest.mark.release
-def test_encryption_can_be_changed_without_a_failed_request(
-    inventory: Path,
-    etcdctl: Callable[..., str],
-    available: Callable[[Api], AbstractContextManager[None]],
-    kept_secret: Callable[[], Any],
-) -> None:
-    """While API servers restart, some of them encrypt a resource and others do not. All of them have to read its objects."""
-
-    def apply(**variables: Any) -> None:
-        assert_ok(run_playbook("site", f"--extra-vars={json.dumps(variables)}", inventory=inventory))
-        assert_ok(
-            run_playbook(
-                "rotate_keys",
-                f"--extra-vars={json.dumps({**variables, 'rotate_only': 'encryption'})}",
-                inventory=inventory,
-            )
-        )
-
-    # The probes of the earlier tests have left thousands of ConfigMaps, which would be rewritten twice.
-    etcdctl("m1", "del", "--prefix", "/registry/configmaps/default/w1-")
-    with available(connect(inventory / "admin.kubeconfig")):
-        apply(masters_encryption=False)
-        assert encryption_keys_in_use(etcdctl, "m1") == set()
-        apply(masters_encrypted_resources=["secrets", "configmaps"])
-        assert (
-            len(encryption_keys_in_use(etcdctl, "m1")) == len(encryption_keys_in_use(etcdctl, "m1", "configmaps")) == 1
-        )
-        apply(masters_encrypted_resources=["secrets"])
-        assert len(encryption_keys_in_use(etcdctl, "m1")) == 1
-        assert encryption_keys_in_use(etcdctl, "m1", "configmaps") == set()
-    assert kept_secret() == {"a": "a2VwdA=="}

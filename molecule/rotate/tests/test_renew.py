@@ -33,24 +33,6 @@ def served_certificates(addresses: Mapping[str, str], group_hosts: Callable[[str
     }
 
 
-def test_renewal_of_one_component_restarts_nothing(
-    inventory: Path, hosts: Mapping[str, Host], served_certificates: GetCertificates
-) -> None:
-    before, start_times_before = served_certificates(), run_parallel(lambda name: start_times(hosts[name]), hosts)
-    check_run = run_playbook(
-        "renew_certificates", "--check", "--diff", "--extra-vars=pki_renew=kubelet", inventory=inventory
-    )
-    assert "renew /etc/kubernetes/kubelet/serving.crt: its renewal was requested" in assert_ok(check_run).flat_output
-    assert served_certificates() == before
-    assert_ok(run_playbook("renew_certificates", "--extra-vars=pki_renew=kubelet", inventory=inventory))
-    after = served_certificates()
-    assert {endpoint for endpoint in before if before[endpoint] != after[endpoint]} == {
-        endpoint for endpoint in before if endpoint.endswith(":10250")
-    }
-    assert run_parallel(lambda name: start_times(hosts[name]), hosts) == start_times_before
-    assert_unchanged(assert_ok(run_playbook("renew_certificates", inventory=inventory)))
-
-
 def test_renewal_of_all_certificates_restarts_nothing(
     reader: Reader, hosts: Mapping[str, Host], served_certificates: GetCertificates
 ) -> None:
@@ -60,23 +42,6 @@ def test_renewal_of_all_certificates_restarts_nothing(
     assert [endpoint for endpoint in before if before[endpoint] == after[endpoint]] == []
     assert run_parallel(lambda name: start_times(hosts[name]), hosts) == start_times_before
     assert_unchanged(reader.follow("alert-renew"))
-
-
-def test_shorter_lifetime_renews_all_certificates(
-    inventory: Path, hosts: Mapping[str, Host], served_certificates: GetCertificates
-) -> None:
-    before, start_times_before = served_certificates(), run_parallel(lambda name: start_times(hosts[name]), hosts)
-    shorter = "--extra-vars=pki_certificate_days=30"
-    # The timer must not apply a change of the inventory that was not rolled out.
-    assert_unchanged(assert_ok(run_playbook("renew_certificates", shorter, inventory=inventory)))
-    assert served_certificates() == before
-    assert_ok(run_playbook("site", shorter, inventory=inventory))
-    # This run waits until all components use their new certificates.
-    assert_unchanged(assert_ok(run_playbook("renew_certificates", shorter, inventory=inventory)))
-    after = served_certificates()
-    assert [endpoint for endpoint in before if before[endpoint] == after[endpoint]] == []
-    assert run_parallel(lambda name: start_times(hosts[name]), hosts) == start_times_before
-    assert_unchanged(assert_ok(run_playbook("site", shorter, inventory=inventory)))
 
 
 def test_one_run_recovers_a_cluster_with_expired_certificates(

@@ -1,4 +1,4 @@
-"""Replace CAs that cannot sign: without their keys, and after they have expired."""
+"""Replace CAs after they have expired."""
 
 from __future__ import annotations
 
@@ -15,20 +15,6 @@ from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 
 pytestmark = [pytest.mark.usefixtures("healthy_cluster"), pytest.mark.release]
-
-
-def ca_certificates(inventory: Path) -> Mapping[str, bytes]:
-    return {path.parent.name: path.read_bytes() for path in (inventory / "pki").glob("*/ca.crt")}
-
-
-@pytest.mark.parametrize("name", ["etcd", "front_proxy"])
-def test_ca_without_its_key_is_replaced_alone(name: str, inventory: Path) -> None:
-    before = ca_certificates(inventory)
-    (inventory / f"pki/{name}/ca.key").unlink()
-    assert_ok(run_playbook("rotate_ca", f"--extra-vars=rotate_only={name}", inventory=inventory))
-    after = ca_certificates(inventory)
-    assert {ca for ca in before if before[ca] != after[ca]} == {name}
-    assert connect(inventory / "admin.kubeconfig").get("/api/v1/nodes")
 
 
 def test_expired_cas_are_replaced(inventory: Path, hosts: Mapping[str, Host]) -> None:

@@ -1,0 +1,7 @@
+---
+masters:
+  hosts:
+    m1: {ansible_host: 192.168.77.11}
+workers:
+  hosts:
+    m1:
