@@ -151,6 +151,11 @@ class Targets:
 
     def _try_newest_snapshot(self, secrets: CheckoutSecrets) -> Iterator[tuple[str, set[str]]]:
         """Try the keys of snapshots on the stored file, and the keys of Secrets on its plain content."""
+        # Without backup storage, the snapshots are those of the control node, which are plain.
+        if self.storage.is_relative_to(self.checkout):
+            yield from _try_encryption_keys(secrets, max(self.storage.glob("snapshots/*.db")))
+            return
+
         newest = max(self.storage.glob("snapshots/*.bin"))
         decrypt = functools.partial(stored_snapshots.decrypt, f"snapshots/{newest.name}", newest.read_bytes())
         for place, keys in secrets.snapshot_keys.items():
@@ -161,8 +166,7 @@ class Targets:
         with tempfile.NamedTemporaryFile() as file:
             plain = Path(file.name)
             plain.write_bytes(content)
-            for place, encryption_key in secrets.encryption_keys.items():
-                yield place, {"newest snapshot"} if any(decrypt_values(plain, encryption_key)) else set()
+            yield from _try_encryption_keys(secrets, plain)
 
     def _try_passphrase(self, passphrase: str) -> Iterator[str]:
         for name, content in (read_files(self.checkout) | read_files(self.storage)).items():
@@ -227,6 +231,11 @@ class Targets:
         numbers = utils.decode_dss_signature(key.sign(message.encode(), ec.ECDSA(hashes.SHA256())))
         signature = b"".join(number.to_bytes(32, "big") for number in numbers)
         return f"{message}.{_encode(signature)}"
+
+
+def _try_encryption_keys(secrets: CheckoutSecrets, snapshot: Path) -> Iterator[tuple[str, set[str]]]:
+    for place, key in secrets.encryption_keys.items():
+        yield place, {"newest snapshot"} if any(decrypt_values(snapshot, key)) else set()
 
 
 def _issue_certificate(

@@ -10,7 +10,7 @@ import yaml
 
 from tests.cluster.api import KubeconfigApi
 from tests.cluster.secrets import TEST_SECRET
-from tests.manual.reader import VARIABLES, Reader
+from tests.manual.reader import EXAMPLE, VARIABLES, Reader
 
 LAB_INVENTORY = Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory")
 WORK = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "clusters")
@@ -41,6 +41,7 @@ def write_inventory(reader):
         "inventory/hosts.yml", yaml.safe_dump({"masters": {"hosts": host}, "workers": {"hosts": {"m1": None}}})
     )
     reader.write(VARIABLES, (LAB_INVENTORY / "group_vars/all/lab.yml").read_text())
+    shutil.copy(EXAMPLE / "site.yml", reader.directory)
 
 
 def add_kubectl(kubectl):
