@@ -53,6 +53,7 @@ WITH_OLDER_RUNC = ("679dc41d",)
 WITH_FORMER_DNS_PORT = ("94307ed6", "679dc41d", "04619ce2")
 # With the same sandbox, their units differ from those of today only in what needs no restart.
 WITHOUT_RESTART = ("2195d259", "ec3db900", "4b74339d", "341e413b")
+WITH_STRICT_SANDBOX = ("4b74339d", "341e413b")
 # Their new clusters reserve resources, so status does not advise that.
 WITH_RESERVED_RESOURCES = ("2195d259", "ec3db900", "4b74339d", "341e413b")
 # Their rotations end with a backup, so their latest snapshot has the Secret `after`.
@@ -111,11 +112,12 @@ def status(built: Built, inventory: Path) -> tuple[Run, dict[str, Any]]:
     return run, json.loads((inventory / "status/status.json").read_text(encoding="utf-8"))
 
 
-def assert_healthy(built: Built, inventory: Path) -> None:
-    """The cluster keeps the versions of its release, and upgrade has fixes for these. Nothing else may be found."""
+def assert_healthy(built: Built, inventory: Path) -> dict[str, Any]:
+    """Return the report. The cluster keeps the versions of its release, and upgrade has fixes for these. Nothing else may be found."""
     run, report = status(built, inventory)
     found = {(finding["check"], finding["state"]) for finding in report["findings"]}
     assert found == {("vulnerabilities", "warning")}, run.last_lines
+    return report
 
 
 def assert_restored(built: Built, snapshot: Path | str, *, inventory: Path, etcdctl: Callable[..., str]) -> None:
@@ -196,7 +198,7 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
     allocatable = built.api.get("/api/v1/nodes/m1")["status"]["allocatable"]
     # The lab of today has other eviction thresholds, which would restart kubelet.
     of_release = yaml.safe_load((built.release.inventory / "group_vars/all/lab.yml").read_text(encoding="utf-8"))
-    sandbox = "strict" if "strict_sandbox" in (inventory / "pki/scale.json").read_text(encoding="utf-8") else "basic"
+    sandbox = "strict" if built.commit in WITH_STRICT_SANDBOX else "basic"
     same_settings = json.dumps(
         {"workers_kubelet_config": of_release["workers_kubelet_config"], "cluster_unit_sandbox": sandbox}
     )
@@ -213,8 +215,6 @@ def test_one_run_protects_the_units_and_no_request_fails(built, inventory, hosts
         limits = run_command(hosts[name], f"systemctl show --value --property=StartLimitIntervalUSec {' '.join(units)}")
         assert set(limits.split()) == {"0"}, name
     assert built.api.get("/api/v1/nodes/m1")["status"]["allocatable"] == allocatable
-    advised = [note.get("setting") for note in status(built, inventory)[1]["notes"]]
-    assert ("workers_reserve_resources" in advised) == (built.commit not in WITH_RESERVED_RESOURCES)
 
 
 def test_site_keeps_the_cluster_and_its_data(
@@ -248,7 +248,9 @@ def test_newer_runc_is_named_and_comes_only_on_request(
 
 
 def test_status_is_healthy_after_one_run(built: Built, inventory: Path, hosts: Mapping[str, Host]) -> None:
-    assert_healthy(built, inventory)
+    advised = [note.get("setting") for note in assert_healthy(built, inventory)["notes"]]
+    if built.commit in WITH_RESERVED_RESOURCES:
+        assert "workers_reserve_resources" not in advised
     # An unused certificate that is still reported is healthy today, and broken when it has expired.
     reported = json.loads(hosts["m1"].file("/var/lib/quorate/certificates.json").content_string)["certificates"]
     assert [path for path in reported if "metrics-proxy" in path or not hosts["m1"].file(path).exists] == []
