@@ -1,6 +1,6 @@
 ---
 # A cluster of the real kubeadm is adopted, given back, adopted again, and then operated like any other.
-# At the end it is recovered from one master, and runs the conformance tests.
+# At the end it is recovered from one master, and runs the conformance tests that its past could break.
 # The tests type all commands as users do: with the installed package, and without an ansible.cfg.
 scenario:
   name: adopt

@@ -1,6 +1,7 @@
 """The cluster of test_adopt.py loses all masters but one, and then has to pass Kubernetes' conformance tests.
 
 By now it has been adopted from kubeadm, upgraded and restored from a snapshot, and its CAs have been rotated.
+QUORATE_TEST_FOCUS=conformance runs all conformance tests, which takes hours.
 """
 
 from __future__ import annotations
@@ -29,6 +30,15 @@ SURVIVOR, LOST = "m1", ["m2", "m3", "m4"]
 LAB = Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory")
 # A run on kept hosts resumes from these results.
 RESULTS = Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "kept/conformance")
+# What the past of the cluster can break: its CAs, keys and RBAC, the revisions of etcd, its network, and the way to the kubelets.
+SUBJECTS = (
+    r"\[sig-api-machinery\] (Aggregator|Watchers)",
+    r"\[sig-auth\]",
+    r"\[sig-cli\] Kubectl logs",
+    r"\[sig-network\] (DNS|HostPort|Networking|Proxy|Services)",
+    r"\[sig-node\] (Secrets|Pods .*websockets)",
+)
+FOCUS = os.environ.get("QUORATE_TEST_FOCUS") or rf"({'|'.join(SUBJECTS)}).*\[Conformance\]"
 
 
 @pytest.fixture(scope="session")
@@ -45,7 +55,8 @@ def delete_snapshots(hosts):
 
 def run_conformance_tests(*options):
     """Return the exit code and the lines of the output."""
-    command = [sys.executable, "-m", "lab", "conformance", f"--inventory={LAB}", f"--results={RESULTS}", *options]
+    command = [sys.executable, "-m", "lab", "conformance", f"--inventory={LAB}", f"--results={RESULTS}"]
+    command += [f"--focus={FOCUS}", *options]
     lines = []
     with subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as child:
         for line in child.stdout:

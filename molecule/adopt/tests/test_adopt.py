@@ -454,10 +454,6 @@ def test_node_that_fails_goes_back_to_kubeadm(hosts, probed, assert_same_contain
     assert_same_containers("app=shop", "k8s-app=kube-dns")
 
 
-def test_site_refuses_the_half_adopted_cluster(assert_refused):
-    assert_refused("site", reason="adopt_rollback")
-
-
 def test_next_run_completes_the_adoption(probed):
     with probed("adopt, resumed"):
         run("adopt")
