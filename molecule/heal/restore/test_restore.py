@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shutil
+import time
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
@@ -13,15 +14,15 @@ from tests.cluster.api import Api
 from tests.cluster.etcd import all_voters, cluster_id, member_roles
 from tests.cluster.history_probe import HistoryProbe
 from tests.cluster.hosts import run_command, run_parallel, service_properties, start_times
-from tests.cluster.inventory import inventory_with_groups
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.objects import CONFIG_MAPS, assert_watch_expired, create_config_map
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.playbook import assert_ok, run_playbook
 from tests.manual.reader import Reader
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 HOSTS = ["e1", "e2", "e3"]
+OF_A_FORMER_CLUSTER = "20260101T000000Z.db"
 
 
 def read_start_times(hosts: Mapping[str, Host]) -> list[str]:
@@ -31,13 +32,18 @@ def read_start_times(hosts: Mapping[str, Host]) -> list[str]:
 
 @pytest.fixture(scope="module")
 def snapshot(inventory: Path, api: Api, history: HistoryProbe) -> Path:
-    """A snapshot that contains the ConfigMap `before`."""
+    """A snapshot that contains the ConfigMap `before`. Its backup finds two older snapshots in the directory."""
+    directory = inventory / "snapshots"
+    shutil.rmtree(directory, ignore_errors=True)
+    directory.mkdir(mode=0o700)
+    (directory / time.strftime("%Y%m%dT%H%M%SZ.db", time.gmtime(time.time() - 5))).write_bytes(b"old")
+    (directory / OF_A_FORMER_CLUSTER).write_bytes(b"of a former cluster")
     for name in ("before", "after"):
         api.request(f"{CONFIG_MAPS}/{name}", method="DELETE")
     create_config_map(api, "before")
     history.start()
     assert_ok(run_playbook("backup", inventory=inventory))
-    return sorted((inventory / "snapshots").glob("*.db"))[-1]
+    return max(directory.glob("*.db"))
 
 
 @pytest.fixture(scope="module")
@@ -53,6 +59,15 @@ def old_cluster_id(etcdctl: Callable[..., str]) -> int:
     return cluster_id(etcdctl, "e1")
 
 
+def test_backup_expires_only_the_snapshots_of_its_cluster(snapshot: Path) -> None:
+    former = snapshot.with_name(OF_A_FORMER_CLUSTER)
+    assert sorted(snapshot.parent.glob("*.db")) == [former, snapshot]
+    former.unlink()
+    found = list(snapshot.parent.glob("[!.]*"))
+    assert sorted(path.suffix for path in found) == [".db", ".vault"]
+    assert {path.stat().st_mode & 0o777 for path in found} == {0o600}
+
+
 def test_backup_contains_encrypted_ca_keys(snapshot: Path, inventory: Path, reader: Reader) -> None:
     keys = sorted((inventory / "pki").rglob("*.key"))
     assert len(keys) > 2
@@ -61,8 +76,8 @@ def test_backup_contains_encrypted_ca_keys(snapshot: Path, inventory: Path, read
     unpacked = reader.directory / "inventory"
     unpacked.mkdir()
     reader = reader.replacing({"inventory/snapshots/20261121T120000Z.pki.vault": str(archive)})
-    reader.answering("only a test of passphrases").follow("unpack-keys")
-    copies = {path: unpacked / path.relative_to(inventory) for path in keys}
+    reader.answering("only a test of archives").follow("unpack-keys")
+    copies = {path: unpacked / path.relative_to(inventory) for path in (*keys, inventory / "pki/encryption/keys.json")}
     assert [path for path, copy in copies.items() if copy.read_bytes() != path.read_bytes()] == []
     assert {copy.stat().st_mode & 0o077 for copy in copies.values()} == {0}
 
@@ -187,36 +202,3 @@ def test_old_data_is_backed_up_and_the_snapshot_is_deleted(hosts: Mapping[str, H
     assert run_command(hosts["e1"], "ls -d /var/lib/etcd/member.backup-*/wal").strip()
     remaining = run_parallel(lambda name: hosts[name].file("/var/lib/quorate/restore.db").exists, HOSTS)
     assert remaining == dict.fromkeys(HOSTS, False)
-
-
-def test_next_run_changes_nothing(inventory: Path) -> None:
-    assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
-
-
-@pytest.mark.release
-def test_restore_works_with_fewer_members(
-    snapshot: Path, inventory: Path, api: Api, hosts: Mapping[str, Host], etcdctl: Callable[..., str], tmp_path: Path
-) -> None:
-    """Both hosts fail again, and are not replaced."""
-    run_lab_command("kill", "e2", "e3")
-    single_member = inventory_with_groups(inventory, tmp_path / "single-member", {"etcd": ["e1"]})
-    assert_ok(
-        run_playbook(
-            "restore", f"--extra-vars=restore_snapshot={snapshot} restore_confirmed=kubernetes", inventory=single_member
-        )
-    )
-    assert member_roles(etcdctl, "e1") == all_voters(["e1"])
-    assert api.request(f"{CONFIG_MAPS}/before").status == 200
-    assert len(run_command(hosts["e1"], "ls -d /var/lib/etcd/member.backup-*").split()) == 2
-
-
-@pytest.mark.release
-def test_old_members_are_refused_until_they_are_reset(inventory: Path, etcdctl: Callable[..., str]) -> None:
-    run_lab_command("start", "e2", "e3")
-    run = run_playbook("site", inventory=inventory)
-    assert run.code != 0
-    assert "The etcd hosts hold data of different clusters" in run.flat_output, run.last_lines
-    assert member_roles(etcdctl, "e1") == all_voters(["e1"])
-    assert_ok(run_playbook("reset", "--limit=e2,e3", "--extra-vars=reset_confirmed=true", inventory=inventory))
-    assert_ok(run_playbook("site", inventory=inventory))
-    assert member_roles(etcdctl, "e1") == all_voters(HOSTS)

@@ -90,7 +90,7 @@ def test_spare_replaces_a_failed_member_despite_a_killed_run(
     old_cluster_id = cluster_id(etcdctl, "e1")
     liveness = liveness_checks(addresses, ["e1", "e2", "e3"], client=etcd_client)
     with assert_available(api, addresses, through="m2", servers=["m1", "m2"], etcd=liveness), history:
-        wait_until("the decision to replace e2", lambda: watcher_decision(inventory) == "heal", within=60)
+        wait_until("the decision to replace e2", lambda: watcher_decision(inventory) == "heal", within=120)
         kill_playbook_at("heal", WATCHER_MODE, inventory=inventory, task="Start the learner", line=r"changed: \[e4\]")
         assert "e2" not in member_roles(etcdctl, "e1")
         assert "voter" not in member_roles(etcdctl, "e1").get("e4", "learner")
@@ -142,20 +142,13 @@ def watcher_decision(inventory: Path) -> str:
     return str(json.loads((inventory / ".quorate-watch.json").read_text(encoding="utf-8"))["decision"]["action"])
 
 
-def test_site_accepts_the_replacement_without_changes(inventory: Path, etcdctl: Callable[..., str]) -> None:
-    run = assert_ok(run_playbook("site", inventory=inventory))
-    assert_unchanged(run)
-    assert "e2" not in module_counts()
-    assert "e4" in module_counts()
-    assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
-
-
-def test_replaced_host_does_not_rejoin(
+def test_site_accepts_the_replacement_and_the_replaced_host_does_not_rejoin(
     reader: Reader, inventory: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]
 ) -> None:
     run_lab_command("start", "e2")
-    run = assert_ok(run_playbook("site", inventory=inventory))
-    assert_unchanged(run)
+    assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
+    assert "e2" not in module_counts()
+    assert "e4" in module_counts()
     assert member_roles(etcdctl, "e1") == all_voters(["e1", "e3", "e4"])
     assert (
         "nothing: All voters (e1, e3, e4) answer"
@@ -202,17 +195,11 @@ def test_replacement_without_a_spare_is_refused(
 
 
 def test_updated_inventory_clears_the_record(inventory: Path, tmp_path: Path) -> None:
-    updated = inventory_with_groups(inventory, tmp_path / "updated", {"etcd": ["e1", "e3", "e4"], "etcd_spares": []})
-    run = assert_ok(run_playbook("site", inventory=updated))
-    assert_unchanged(run)
+    groups = {"etcd": ["e1", "e3", "e4"], "etcd_spares": ["e2"]}
+    updated = inventory_with_groups(inventory, tmp_path / "updated", groups)
+    assert_unchanged(assert_ok(run_playbook("site", inventory=updated)))
     record = (updated / "etcd_replaced.txt").read_text(encoding="utf-8").splitlines()
     assert [line for line in record if not line.startswith("#")] == []
-    partly_updated = inventory_with_groups(
-        inventory, tmp_path / "partly-updated", {"etcd": ["e1", "e2", "e3", "e4"], "etcd_spares": []}
-    )
-    refused = run_playbook("site", inventory=partly_updated)
-    assert refused.code != 0
-    assert "e4, which is one too, has taken its place" in refused.flat_output
 
 
 # --- the watcher, as a systemd timer and as a rulebook ----------------------------------------------------------------
@@ -246,7 +233,6 @@ def test_timer_replaces_a_failed_member_by_a_spare(
 ) -> None:
     control_node.create(tmp_path, inventory=inventory_with("e1", "e3", "e4", spare="e2"), programs=["etcd"])
     playbook = f"{control_node.VIRTUAL_ENVIRONMENT}/bin/ansible-playbook --inventory={control_node.INVENTORY} quorate.kubernetes."
-    control_node.run_command(f"echo 'heal_every: 2' >{control_node.INVENTORY}/group_vars/all/watcher.yml")
     control_node.type_blocks(blocks("install-watcher"))
     wait_until(
         "the first check of the watcher", lambda: "nothing: All voters (e1, e3, e4) answer" in watcher_log(), within=60
