@@ -1,6 +1,6 @@
 ---
 # Dedicated etcd hosts, and flannel with its configuration in etcd. A run is killed during the bootstrap and resumed. Then etcd is upgraded with new
-# settings while clients use the cluster. One host is reset and joins again. Finally all hosts are shut down, and get new addresses.
+# settings while clients use the cluster. A reset worker and a corrupt member join again. Finally all hosts are shut down, and get new addresses.
 # QUORATE_TEST_BEFORE is set only for the playbooks that Molecule runs, so converge creates the state before the upgrade.
 scenario:
   name: external
@@ -12,7 +12,7 @@ scenario:
     - idempotence
     - verify ../shared/upgrade
     - verify
-    - verify reset_host
+    - verify rejoin
     - verify move
     - verify ../shared/secrets
     - destroy
