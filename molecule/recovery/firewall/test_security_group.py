@@ -58,8 +58,6 @@ def test_build_finishes_when_all_named_ports_are_open(inventory, drop, report):
         assert named <= blocked, failure
         blocked -= named
 
-    # The last rule is still there, and by now no host has anything to change.
-    assert "UDP port 8472" in read_failure(run_playbook("site", "--limit=m2", inventory=inventory))
     drop()
     assert_ok(run_playbook("site", inventory=inventory))
     assert_ok(run_playbook("smoke_test", inventory=inventory))

@@ -1,18 +1,15 @@
-"""A cluster with a virtual address and backup storage moves to other addresses, and back."""
-
-import pytest
+"""A cluster with a virtual address and backup storage moves to other addresses, and keeps them."""
 
 from tests.cluster import virtual_address
+from tests.cluster.moved_hosts import add_former_addresses, save_inventory
 from tests.cluster.playbook import assert_ok, kill_playbook_at, run_playbook
 from tests.manual.reader import read_playbook
-
-pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 NEW_VIRTUAL_ADDRESS = "192.168.77.110"
 TAKE_OVER = "--extra-vars=cluster_remote_take_over=true"
 
 
-def test_hosts_boot_with_new_addresses(reader, moving_cluster, addresses, inventory):
+def test_hosts_boot_with_new_addresses_and_a_killed_move_is_repeated(reader, moving_cluster, addresses, inventory):
     moving_cluster.shut_down_and_start({name: address.replace(".77.", ".77.1") for name, address in addresses.items()})
     moving_cluster.update_inventory(cluster_api_virtual_address=NEW_VIRTUAL_ADDRESS)
     moving_cluster.assert_restore_is_named()
@@ -21,6 +18,8 @@ def test_hosts_boot_with_new_addresses(reader, moving_cluster, addresses, invent
     taking_over = reader.with_variables(cluster_remote_take_over=True)
     preview = taking_over.follow("move-preview", fails=True)
     assert "restore_confirmed=kubernetes" in preview.flat_output, preview.last_lines
+    command = (*read_playbook("move-confirm"), TAKE_OVER)
+    kill_playbook_at(*command, inventory=inventory, task="Restore the data from the snapshot", line="changed")
     taking_over.follow("move-confirm")
     assert moving_cluster.api.host == NEW_VIRTUAL_ADDRESS
     assert virtual_address.Holders().now() == ()
@@ -28,17 +27,10 @@ def test_hosts_boot_with_new_addresses(reader, moving_cluster, addresses, invent
     assert_ok(run_playbook("backup", inventory=inventory))
 
 
-def test_former_inventory_is_refused(moving_cluster, inventory):
+def test_former_inventory_is_refused(moving_cluster, addresses, inventory, final_inventory):
+    save_inventory(inventory, final_inventory)
     moving_cluster.revert_inventory()
     run = run_playbook("site", inventory=inventory)
+    add_former_addresses(addresses)
     assert run.code != 0
     assert "outdated inventory" in run.flat_output, run.last_lines
-
-
-def test_move_of_running_hosts_is_killed_and_repeated(moving_cluster, addresses, inventory):
-    moving_cluster.change_addresses(addresses)
-    command = (*read_playbook("move-confirm"), TAKE_OVER)
-    kill_playbook_at(*command, inventory=inventory, task="Restore the data from the snapshot", line="changed")
-    assert_ok(run_playbook(*command, inventory=inventory))
-    assert moving_cluster.api.host == virtual_address.ADDRESS
-    moving_cluster.assert_is_back()

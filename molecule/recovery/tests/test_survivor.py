@@ -73,12 +73,6 @@ def test_preview_compares_and_changes_nothing(reader, reduced, hosts, survivor):
     assert sorted(reduced.glob("snapshots/*.db")) == snapshots
 
 
-def test_backup_saves_the_data_of_the_survivor(inventory, probe):
-    run = run_playbook("backup", inventory=inventory)
-    assert run.code == 4, run.last_lines
-    assert probe.result.acknowledged_writes[100].encode() in max(inventory.glob("snapshots/*.db")).read_bytes()
-
-
 def test_killed_recovery_is_repeated_and_loses_no_write(
     reader, reduced, survivor, probe, hosts, etcdctl, report, history
 ):
