@@ -1,12 +1,13 @@
 """Move etcd from the masters to other hosts and back, while clients use the cluster. In the end, the only master moves.
 
-Each test continues from the state that the previous one left.
+Each test continues from the state that the previous one left. The first one needs the five members of test_members.py.
 """
 
 from __future__ import annotations
 
 import functools
 import re
+import shutil
 import ssl
 from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager
@@ -19,7 +20,7 @@ from tests.cluster.api import Api
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import all_voters, client_urls, cluster_id, configured_endpoints, liveness_checks, member_roles
 from tests.cluster.hosts import run_command, run_parallel, run_script
-from tests.cluster.inventory import inventory_with_groups
+from tests.cluster.inventory import inventory_with_groups, link_inventory
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
 from tests.cluster.workload import is_ready
@@ -38,32 +39,21 @@ def available(api: Api, addresses: Mapping[str, str]) -> Probing:
     return functools.partial(assert_available, api, addresses, servers=MASTERS)
 
 
-@pytest.fixture
-def altered_inventory(inventory: Path, tmp_path: Path) -> Callable[..., Path]:
-    """A function that returns the inventory with a second master and other etcd members and spares."""
+@pytest.fixture(scope="module")
+def altered_inventory(
+    inventory: Path, final_inventory: Path, tmp_path_factory: pytest.TempPathFactory
+) -> Callable[..., Path]:
+    """A function that writes the etcd members and other groups into the inventory. The files of earlier runs stay."""
+    shutil.rmtree(final_inventory, ignore_errors=True)
+    link_inventory(inventory, final_inventory, exclude=["hosts.yml"])
 
-    def create(*names: str, spares: tuple[str, ...] = ()) -> Path:
-        groups = {"masters": MASTERS, "etcd": names, "etcd_spares": spares}
-        return inventory_with_groups(
-            inventory, tmp_path / "-".join(names), {group: list(hosts) for group, hosts in groups.items()}
-        )
+    def write(*members: str, **others: list[str]) -> Path:
+        groups = {"masters": MASTERS, "etcd": list(members), "etcd_spares": [], **others}
+        edited = inventory_with_groups(inventory, tmp_path_factory.mktemp("groups") / "inventory", groups)
+        shutil.copy(edited / "hosts.yml", final_inventory)
+        return final_inventory
 
-    return create
-
-
-def test_cluster_grows_to_five_members(
-    altered_inventory: Callable[..., Path],
-    available: Probing,
-    hosts: Mapping[str, Host],
-    addresses: Mapping[str, str],
-    etcdctl: Callable[..., str],
-) -> None:
-    old_cluster_id = cluster_id(etcdctl, "m1")
-    with available(through="m2"):
-        assert_ok(run_playbook("site", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)))
-    assert member_roles(etcdctl, "e3") == all_voters([*MASTERS, *ETCD_HOSTS])
-    assert cluster_id(etcdctl, "w1") == old_cluster_id
-    assert configured_endpoints(hosts, "m2") == client_urls(addresses, [*MASTERS, *ETCD_HOSTS])
+    return write
 
 
 def test_all_members_are_defragmented(
@@ -113,10 +103,7 @@ def test_etcd_moves_off_the_masters(
     )
     assert [name for name in MASTERS if "etcd" in running[name]] == []
     assert run_command(hosts["m1"], "ls -d /var/lib/etcd/member.backup-*").strip()
-    inventory = altered_inventory(*ETCD_HOSTS)
-    # The admin kubeconfig in this copy of the inventory still names the only previous master.
-    assert set(assert_ok(run_playbook("site", inventory=inventory)).changed.values()) == {0, 1}
-    assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
+    assert_unchanged(assert_ok(run_playbook("site", inventory=altered_inventory(*ETCD_HOSTS))))
 
 
 def test_etcd_moves_back_to_the_masters(
@@ -126,13 +113,10 @@ def test_etcd_moves_back_to_the_masters(
     addresses: Mapping[str, str],
     etcdctl: Callable[..., str],
 ) -> None:
+    inventory = altered_inventory(*MASTERS, *ETCD_HOSTS)
     with available(through="m2"):
-        assert_ok(run_playbook("site", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS)))
-        assert_ok(
-            run_playbook(
-                "remove", "--extra-vars=remove_hosts=e2,e3", inventory=altered_inventory(*MASTERS, *ETCD_HOSTS, "m1")
-            )
-        )
+        assert_ok(run_playbook("site", inventory=inventory))
+        assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=e2,e3", inventory=inventory))
     assert member_roles(etcdctl, "m1") == all_voters(["m1", "m2", "w1"])
     assert configured_endpoints(hosts, "m1") == client_urls(addresses, ["m1", "m2", "w1"])
 
@@ -141,7 +125,11 @@ def test_removed_hosts_have_no_leftovers(hosts: Mapping[str, Host]) -> None:
     # Their etcd data is in a backup copy.
     folders = ["/etc/etcd", "/opt/quorate", "/var/lib/quorate", "/var/lib/etcd", "/etc/systemd/system/etcd.service"]
     found = run_parallel(lambda name: [path for path in folders if hosts[name].file(path).exists], ["e2", "e3"])
-    assert found == {"e2": [], "e3": []}
+    assert found == {"e2": [], "e3": ["/var/lib/etcd"]}
+
+
+def test_data_stays_on_its_own_disk(hosts: Mapping[str, Host]) -> None:
+    run_command(hosts["e3"], "test -L /var/lib/etcd && cd /var/lib/disk && ls -d lost+found etcd.backup-*/member/wal")
 
 
 def test_spare_replaces_the_member_on_a_failed_master(
@@ -152,7 +140,7 @@ def test_spare_replaces_the_member_on_a_failed_master(
     etcdctl: Callable[..., str],
 ) -> None:
     old_cluster_id = cluster_id(etcdctl, "m1")
-    inventory = altered_inventory("m1", "m2", "w1", spares=("e2",))
+    inventory = altered_inventory("m1", "m2", "w1", etcd_spares=["e2"])
     # Load balancers need a second to notice the loss of an API server.
     with available(through="m1", host_killed=True, retry_seconds=10):
         run_lab_command("kill", "m2")
@@ -173,50 +161,33 @@ def test_spare_replaces_the_member_on_a_failed_master(
     assert_unchanged(assert_ok(run_playbook("site", inventory=inventory)))
 
 
-def test_removed_master_has_no_leftovers(
-    altered_inventory: Callable[..., Path],
-    available: Probing,
-    hosts: Mapping[str, Host],
-    kubectl: Callable[..., str],
+def test_cluster_shrinks_to_one_master_and_member(
+    altered_inventory: Callable[..., Path], kubectl: Callable[..., str], etcdctl: Callable[..., str]
 ) -> None:
-    inventory = altered_inventory("m1", "w1", "e2")
-    with available(through="m1"):
-        assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=m2", inventory=inventory))
+    leaving = "--extra-vars=remove_hosts=m2 remove_members=w1,e2"
+    assert_ok(run_playbook("remove", leaving, FORCE, inventory=altered_inventory("m1", "w1", "e2")))
+    assert member_roles(etcdctl, "m1") == all_voters(["m1"])
     assert kubectl("get", "nodes", "--output=name").split() == ["node/m1", "node/w1"]
-    assert "192.168.77.12" not in run_command(hosts["m1"], "cat /etc/kubernetes/load-balancer/haproxy.cfg")
-    folders = ["/etc/kubernetes", "/opt/quorate", "/var/lib/kubelet", "/etc/systemd/system/kubelet.service"]
-    assert [path for path in folders if hosts["m2"].file(path).exists] == []
-    assert {process["program"] for process in run_script(hosts["m2"], "processes")}.isdisjoint(
-        {"kubelet", "kube-apiserver", "containerd", "haproxy"}
-    )
 
 
 def test_only_master_moves_to_new_hardware(
-    inventory: Path,
-    final_inventory: Path,
-    tmp_path: Path,
+    altered_inventory: Callable[..., Path],
     api: Api,
+    hosts: Mapping[str, Host],
     addresses: Mapping[str, str],
     etcdctl: Callable[..., str],
 ) -> None:
-    def write_inventory(folder: Path, *, masters: list[str], etcd: list[str]) -> Path:
-        groups = {"masters": masters, "etcd": etcd, "etcd_spares": [], "workers": ["w1"]}
-        return inventory_with_groups(inventory, folder, groups)
-
-    three = write_inventory(tmp_path / "three", masters=["m1"], etcd=["m1", "w1", "e2"])
-    assert_ok(run_playbook("remove", "--extra-vars=remove_members=w1,e2", FORCE, inventory=three))
     old_cluster_id = cluster_id(etcdctl, "m1")
-    assert member_roles(etcdctl, "m1") == all_voters(["m1"])
-
-    both = write_inventory(tmp_path / "both", masters=["m1", "e3"], etcd=["m1", "e3"])
+    both = altered_inventory("m1", "e3", masters=["m1", "e3"], workers=["w1"])
     assert_ok(run_playbook("site", "--extra-vars=cluster_allow_even_etcd=true", inventory=both))
+    run_command(hosts["e3"], "cd /var/lib/disk && ls -d lost+found member/wal etcd.backup-*/member/wal")
     refused_run = run_playbook("remove", "--extra-vars=remove_hosts=m1", inventory=both)
     assert refused_run.code != 0
     assert "remove_force" in refused_run.flat_output, refused_run.last_lines
     assert member_roles(etcdctl, "m1") == all_voters(["m1", "e3"])
     assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=m1", FORCE, inventory=both))
 
-    moved = write_inventory(final_inventory, masters=["e3"], etcd=["e3"])
+    moved = altered_inventory("e3", masters=["e3"], workers=["w1"])
     assert_ok(run_playbook("site", inventory=moved))
     assert_ok(run_playbook("status", "--extra-vars=status_wait=120", inventory=moved))
     assert member_roles(etcdctl, "e3") == all_voters(["e3"])

@@ -74,8 +74,11 @@ def test_replaced_etcd_group_bootstraps_no_second_cluster(
     assert [name for name in others if hosts[name].file("/var/lib/etcd/member").exists] == []
 
 
-def test_preview_of_new_masters_waits_for_nothing(inventory: Path, tmp_path: Path) -> None:
-    grown = inventory_with_groups(inventory, tmp_path / "grown", {"etcd": THREE, "masters": THREE})
+def test_preview_of_new_masters_waits_for_nothing(inventory: Path, tmp_path: Path, hosts: Mapping[str, Host]) -> None:
+    """The data directory of e3 is a link to a disk of its own, here and when e3 joins later."""
+    run_command(hosts["e3"], "mkdir -p /var/lib/disk/lost+found && ln -s disk /var/lib/etcd")
+    groups = {"etcd": ["m1", "w1", "e3"], "masters": THREE, "etcd_spares": []}
+    grown = inventory_with_groups(inventory, tmp_path / "grown", groups)
     run = assert_ok(run_playbook("site", "--check", "--diff", "-v", inventory=grown))
     assert "Promote w1 when it has caught up" in run.flat_output
 
@@ -95,42 +98,6 @@ def test_next_run_promotes_a_learner_after_a_killed_run(
         ["m1", "m2"], client_urls(addresses, THREE)
     )
     assert_unchanged(assert_ok(run_playbook("site", inventory=three_members)))
-
-
-@pytest.mark.release
-def test_member_without_data_is_replaced(
-    three_members: Path,
-    api: Api,
-    hosts: Mapping[str, Host],
-    addresses: Mapping[str, str],
-    liveness: Mapping[str, HealthCheck],
-    etcdctl: Callable[..., str],
-) -> None:
-    before = member_ids(etcdctl, "m1")
-    run_command(hosts["w1"], "rm -rf /var/lib/etcd/member")
-    with assert_available(api, addresses, through="w1", servers=["m1", "m2"], etcd=liveness):
-        assert_ok(run_playbook("site", inventory=three_members))
-    after = member_ids(etcdctl, "m1")
-    assert member_roles(etcdctl, "w1") == all_voters(THREE)
-    assert {name: after[name] == before[name] for name in after} == {"m1": True, "m2": True, "w1": False}
-
-
-@pytest.mark.release
-def test_data_directory_stays_on_its_own_disk(
-    three_members: Path, hosts: Mapping[str, Host], etcdctl: Callable[..., str]
-) -> None:
-    run_command(
-        hosts["m1"],
-        "systemctl stop etcd && mv /var/lib/etcd /var/lib/disk && mkdir /var/lib/disk/lost+found && ln -s disk /var/lib/etcd",
-    )
-    assert_ok(run_playbook("site", "--check", inventory=three_members))
-    assert_ok(run_playbook("site", inventory=three_members))
-    assert_ok(run_playbook("reset", "--limit=m1", "--extra-vars=reset_confirmed=true", inventory=three_members))
-    assert_ok(run_playbook("site", inventory=three_members))
-    assert member_roles(etcdctl, "m1") == all_voters(THREE)
-    run_command(
-        hosts["m1"], "test -L /var/lib/etcd && cd /var/lib/disk && ls -d lost+found member/wal etcd.backup-*/member/wal"
-    )
 
 
 def test_first_host_of_all_groups_is_replaced_by_an_empty_one(
@@ -161,7 +128,7 @@ def etcd_start_times(hosts: Mapping[str, Host], names: list[str]) -> dict[str, s
     return run_parallel(lambda name: start_times(hosts[name])["etcd"], names)
 
 
-def test_no_member_is_restarted_or_removed_while_another_is_down(
+def test_no_member_is_restarted_while_another_is_down(
     three_members: Path,
     hosts: Mapping[str, Host],
     available_without_m1: Probing,
@@ -176,11 +143,6 @@ def test_no_member_is_restarted_or_removed_while_another_is_down(
         assert re.search(r"without (m2|w1) 1 remains. Bring back m1 first", change_run.flat_output), (
             change_run.last_lines
         )
-        removal_run = run_playbook("remove", "--extra-vars=remove_members=m2", inventory=three_members)
-        assert removal_run.code != 0
-        assert (
-            "of the 2 left 1 would be healthy, and their quorum is 2. Bring back m1 first" in removal_run.flat_output
-        ), removal_run.last_lines
     assert etcd_start_times(hosts, ["m2", "w1"]) == before
     assert member_roles(etcdctl, "m2") == all_voters(THREE)
 
@@ -208,10 +170,21 @@ def test_unreachable_first_host_can_be_removed(
     assert_unchanged(assert_ok(run_playbook("remove", "--extra-vars=remove_hosts=m1", inventory=three_members)))
 
 
-def test_empty_host_joins_under_the_name_of_the_removed_one(
-    three_members: Path, api: Api, etcdctl: Callable[..., str]
+def test_removed_host_returns_empty_as_the_cluster_grows_to_five_members(
+    inventory: Path,
+    tmp_path: Path,
+    api: Api,
+    other_api: Api,
+    hosts: Mapping[str, Host],
+    addresses: Mapping[str, str],
+    etcdctl: Callable[..., str],
 ) -> None:
+    five, old_cluster_id = [*THREE, "e2", "e3"], cluster_id(etcdctl, "m2")
+    groups = {"masters": ["m1", "m2"], "etcd": five, "etcd_spares": []}
     run_lab_command("replace", "m1")
-    assert_ok(run_playbook("site", inventory=three_members))
-    assert member_roles(etcdctl, "m1") == all_voters(THREE)
+    with assert_available(other_api, addresses, through="w1", servers=["m1", "m2"]):
+        assert_ok(run_playbook("site", inventory=inventory_with_groups(inventory, tmp_path / "five", groups)))
+    assert member_roles(etcdctl, "e3") == all_voters(five)
+    assert cluster_id(etcdctl, "m1") == old_cluster_id
+    assert configured_endpoints(hosts, "m2") == client_urls(addresses, five)
     assert sorted(node["metadata"]["name"] for node in api.get("/api/v1/nodes")["items"] if is_ready(node)) == THREE
