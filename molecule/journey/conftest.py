@@ -1,9 +1,11 @@
-"""Fixtures for the tests of the etcd for Events."""
+"""Fixtures for the tests of the etcd for Events and of the virtual address."""
 
 import json
+import re
 
 import pytest
 
+from tests.cluster.hosts import run_command
 from tests.cluster.monitor import HealthCheck
 from tests.cluster.playbook import run_playbook
 
@@ -23,3 +25,14 @@ def events_liveness(addresses, group_hosts, etcd_client):
     return {
         name: HealthCheck(f"https://{addresses[name]}:2382/livez", context=etcd_client) for name in group_hosts("etcd")
     }
+
+
+@pytest.fixture
+def members_in_use(hosts):
+    """A function that returns the addresses of the etcd members to which the load balancer of a master is connected."""
+
+    def find(name):
+        connections = run_command(hosts[name], "ss -Htnp state established dport = 2379")
+        return set(re.findall(r"(\S+):2379 .*haproxy", connections))
+
+    return find

@@ -1,6 +1,6 @@
 ---
-# What a new user does, without an ansible.cfg: install the collection, build a cluster, change settings, upgrade, rotate the CAs and reboot.
-# Then its virtual address and its etcd for Events meet failures. QUORATE_TEST_INSTALL says where the collection comes from: package or git.
+# What a new user does, without an ansible.cfg: install the collection from a Git URL, build a cluster, upgrade, rotate the CAs and reboot.
+# Then its virtual address and its etcd for Events meet failures. Finally masters leave.
 # The step converge builds the cluster only if a later file runs alone.
 scenario:
   name: journey
@@ -17,7 +17,7 @@ scenario:
 dependency:
   name: shell
   enabled: true
-  command: ${MOLECULE_PROJECT_DIRECTORY}/tests/gate/install.sh ${QUORATE_TEST_INSTALL:-package} ${MOLECULE_EPHEMERAL_DIRECTORY}/collections
+  command: ${MOLECULE_PROJECT_DIRECTORY}/tests/gate/install.sh git ${MOLECULE_EPHEMERAL_DIRECTORY}/collections
 ansible:
   executor:
     args:

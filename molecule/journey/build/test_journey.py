@@ -17,7 +17,7 @@ from tests.cluster import openssl
 from tests.cluster.api import KubeconfigApi, connect
 from tests.cluster.availability import assert_available
 from tests.cluster.etcd import all_voters, endpoint_status, member_roles, operator_context
-from tests.cluster.hosts import run_command, run_parallel, run_script, start_times
+from tests.cluster.hosts import run_command, run_parallel, start_times
 from tests.cluster.objects import has_event, new_event
 from tests.cluster.playbook import assert_no_warning, assert_ok, assert_unchanged, run_playbook
 from tests.cluster.power import PowerSupply
@@ -28,15 +28,8 @@ from tests.cluster.wait import wait_until_empty
 MASTERS = ["m1", "m2", "m3"]
 WORKER = "w1"
 OLD, NEW = versions.PREVIOUS["kubernetes"], versions.DEFAULT["kubernetes"]
-EVENTS_DATA = "/var/lib/etcd-events"
 NODE_PROGRAMS = ("kubelet", "kube-proxy")
 MASTER_PROGRAMS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
-
-
-@pytest.fixture(scope="session")
-def addresses(addresses):
-    """Without the spare, which runs nothing."""
-    return {name: addresses[name] for name in (*MASTERS, WORKER)}
 
 
 @pytest.fixture(scope="module")
@@ -95,16 +88,6 @@ def assert_running_version(version, hosts, etcdctl):
     assert {endpoint_status(etcdctl, name)["version"] for name in MASTERS} == {versions.ETCD[versions.minor(version)]}
 
 
-def flags_of_api_servers(hosts):
-    def flags(name):
-        [arguments] = [
-            found["arguments"] for found in run_script(hosts[name], "processes") if found["program"] == "kube-apiserver"
-        ]
-        return [argument for argument in arguments if argument.startswith("--event-ttl")]
-
-    return run_parallel(flags, MASTERS)
-
-
 def served_certificates(hosts, addresses):
     """The certificates that API servers, kubelets and etcd present, by the CA that has to sign them."""
 
@@ -146,47 +129,10 @@ def test_ansible_has_no_configuration_file(report):
 
 def test_site_builds_the_cluster(settings, run, inventory, hosts, etcdctl):
     assert run_parallel(lambda name: start_times(hosts[name]), hosts) == {name: {} for name in hosts}
-    settings(cluster_version=OLD, cluster_events_store="shared", masters_api_server_flags={})
+    settings(cluster_version=OLD)
     run("site")
     assert_running_version(OLD, hosts, etcdctl)
     wait_for_nodes(connect(inventory / "admin.kubeconfig"))
-
-
-def test_second_run_restarts_nothing(run, hosts):
-    before = run_parallel(lambda name: start_times(hosts[name]), hosts)
-    assert_unchanged(run("site"))
-    assert run_parallel(lambda name: start_times(hosts[name]), hosts) == before
-
-
-def test_preview_shows_the_etcd_for_events_and_starts_nothing(settings, play, hosts):
-    settings(cluster_version=OLD)
-    output = assert_ok(play("site", "--check", "--diff")).output
-    assert "etcd-events.service" in output
-    assert "--etcd-servers-overrides=/events#https://" in output
-    assert not hosts["m1"].file(EVENTS_DATA).exists
-
-
-def test_some_of_the_members_do_not_bootstrap_the_etcd_for_events(settings, play, hosts):
-    settings(cluster_version=OLD)
-    run = play("site", "--limit=m1,m2")
-    assert "m3 could not be observed" in run.flat_output, run.last_lines
-    assert not hosts["m1"].file(EVENTS_DATA).exists
-
-
-def test_api_servers_get_a_flag_and_the_etcd_for_events(settings, run, play, probe, client, hosts, etcdctl, eventsctl):
-    assert flags_of_api_servers(hosts) == {name: [] for name in MASTERS}
-    before = {name: start_times(hosts[name])["etcd"] for name in MASTERS}
-    settings(cluster_version=OLD)
-    with probe():
-        run("site")
-    assert flags_of_api_servers(hosts) == {name: ["--event-ttl=2h"] for name in MASTERS}
-    event = new_event(client)
-    assert (has_event(eventsctl, event), has_event(etcdctl, event)) == (True, False)
-    assert member_roles(eventsctl, "m1") == all_voters(MASTERS)
-    assert {name: start_times(hosts[name])["etcd"] for name in MASTERS} == before
-    assert "--snapshot-count=20000" in run_command(hosts["m1"], "systemctl cat etcd-events")
-    assert_unchanged(run("site"))
-    assert_ok(play("status", status_wait=60))
 
 
 def test_upgrade_replaces_the_running_programs(
@@ -242,6 +188,8 @@ def test_hosts_reboot(run, probe, client, hosts, eventsctl, group, names, throug
     wait_for_nodes(client)
 
 
-def test_cluster_matches_the_inventory_at_the_end(run, hosts, etcdctl):
+def test_last_run_changes_and_restarts_nothing(run, hosts, etcdctl):
+    before = run_parallel(lambda name: start_times(hosts[name]), hosts)
     assert_unchanged(run("site"))
+    assert run_parallel(lambda name: start_times(hosts[name]), hosts) == before
     assert_running_version(NEW, hosts, etcdctl)

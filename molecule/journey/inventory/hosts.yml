@@ -1,5 +1,5 @@
 ---
-# Three masters with stacked etcd, one worker, and a spare.
+# Three masters with stacked etcd, and one worker.
 masters:
   hosts:
     m1: {ansible_host: 192.168.77.11}
@@ -8,6 +8,3 @@ masters:
 workers:
   hosts:
     w1: {ansible_host: 192.168.77.21}
-etcd_spares:
-  hosts:
-    e4: {ansible_host: 192.168.77.34}

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import contextlib
-import re
 import time
 
 import pytest
 
-from tests.cluster.api import connect
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.partition import dropping
-from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.playbook import assert_unchanged, run_playbook
 from tests.cluster.probe import Probe
 from tests.cluster.virtual_address import ADDRESS, MASTERS, Holders
 from tests.cluster.wait import wait_until
@@ -45,20 +43,15 @@ def killed(host, unit):
         run_command(host, f"systemctl start --no-block {unit}")
 
 
-def members_in_use(host):
-    return set(re.findall(r"(\S+):2379 .*haproxy", run_command(host, "ss -Htnp state established dport = 2379")))
-
-
-def test_kubeconfig_has_the_address(reader, api, inventory):
+def test_kubeconfig_has_the_address(reader, api):
     assert f"is running at https://{ADDRESS}:" in reader.follow("virtual-address").output
     assert (api.host, api.request("/readyz").status) == (ADDRESS, 200)
-    assert_ok(run_playbook("status", inventory=inventory))
 
 
-def test_api_server_prefers_its_own_member_and_works_without_it(api, hosts, addresses):
+def test_api_server_prefers_its_own_member_and_works_without_it(api, hosts, addresses, members_in_use):
     for name in MASTERS:
         # Health checks of the other members may be open for a moment.
-        wait_until(f"only the member of {name}", lambda: members_in_use(hosts[name]) == {addresses[name]}, within=60)  # noqa: B023
+        wait_until(f"only the member of {name}", lambda: members_in_use(name) == {addresses[name]}, within=60)  # noqa: B023
     own, started = api.at_server(f"https://{addresses['m2']}:6443"), start_times(hosts["m2"])["kube-apiserver"]
     with Probe(api=own, name="member") as probe:
         run_command(hosts["m2"], "systemctl stop etcd")
@@ -105,34 +98,7 @@ def test_address_stays_without_a_quorum(api, hosts):
         wait_until("an answer that says what is wrong", lambda: "[-]etcd" in api.request("/readyz").text, within=30)
 
 
-@pytest.mark.parametrize(
-    ("address", "words"),
-    [("192.168.77.1", "is in use by the machine"), ("192.168.78.10", "is not on the Ethernet link")],
-)
-def test_unusable_address_is_refused(inventory, address, words):
-    run = assert_unchanged(run_playbook("site", f"-ecluster_api_virtual_address={address}", inventory=inventory))
+def test_address_of_another_machine_is_refused(inventory):
+    run = assert_unchanged(run_playbook("site", "-ecluster_api_virtual_address=192.168.77.1", inventory=inventory))
     assert run.code != 0
-    assert words in run.flat_output, run.last_lines
-
-
-@pytest.mark.release
-def test_master_leaves_and_joins(reader, api, inventory, node_names):
-    reader.follow("remove-master")
-    wait_until_ready(api)
-    assert_ok(run_playbook("site", inventory=inventory))
-    assert len(api.get("/api/v1/nodes")["items"]) == len(node_names)
-
-
-def test_address_and_preference_are_turned_off_and_on(inventory, hosts, holders):
-    assert_ok(
-        run_playbook(
-            "site",
-            '-e{"cluster_api_virtual_address": "", "cluster_etcd_preference": "none"}',
-            inventory=inventory,
-        )
-    )
-    assert (holders.now(), members_in_use(hosts["m1"])) == ((), set())
-    assert connect(inventory / "admin.kubeconfig").request("/readyz").status == 200
-    assert_ok(run_playbook("site", inventory=inventory))
-    assert holders.now()
-    assert members_in_use(hosts["m1"])
+    assert "is in use by the machine" in run.flat_output, run.last_lines

@@ -1,5 +1,5 @@
 ---
-# The cluster at the end of test_journey.py. Until then, that file overrides some of these in cluster.yml.
+# While it runs, test_journey.py adds the version of Kubernetes in cluster.yml.
 cluster_api_virtual_address: 192.168.77.10
 cluster_events_store: separate
 masters_api_server_flags: {event-ttl: 2h}
