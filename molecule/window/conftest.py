@@ -79,7 +79,7 @@ def inventory(inventory, final_inventory):
     return final_inventory if final_inventory.exists() else inventory
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="session")
 def watcher(inventory, tmp_path_factory):
     folder = tmp_path_factory.mktemp("watcher")
     control_node.create(folder, inventory=inventory, programs=["etcd"])
@@ -93,7 +93,7 @@ def watcher(inventory, tmp_path_factory):
     control_node.remove(folder)
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="session")
 def application(api, workload):
     application = Application(api, workload)
     application.deploy()

@@ -1,5 +1,6 @@
 ---
-# Maintenance while the watcher runs: a minor upgrade in three windows, with a worker that dies between two. The versions are those of the scenario upgrade.
+# While the watcher runs, a minor upgrade fails, is killed, and is finished in three windows, with a worker that dies between two.
+# Then the etcd leader is taken out, and all hosts reboot. The versions are those of the scenario upgrade.
 scenario:
   name: window
   test_sequence:
@@ -7,6 +8,7 @@ scenario:
     - converge
     - verify
     - verify maintenance
+    - verify reboot
     - verify ../shared/secrets
     - destroy
 ansible:

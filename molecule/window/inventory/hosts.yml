@@ -1,5 +1,5 @@
 ---
-# Three masters with stacked etcd, and a spare. The tests remove the worker w2.
+# Three masters with stacked etcd, and a spare. The tests remove the worker w1.
 masters:
   hosts:
     m1: {ansible_host: 192.168.77.11}

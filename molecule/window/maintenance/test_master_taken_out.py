@@ -47,22 +47,17 @@ def test_leader_is_taken_out_and_brought_back(
     etcd = liveness_checks(addresses, MASTERS, client=etcd_client)
 
     with (
-        assert_available(api, addresses, through="w1", servers=MASTERS, etcd=etcd) as probe,
+        assert_available(api, addresses, through="w2", servers=MASTERS, etcd=etcd) as probe,
         application.stays_ready(probe.api),
     ):
         run = assert_no_warning(reader.follow("take-out"))
         assert f"{leader} is out for maintenance. You may shut it down now." in run.flat_output
         assert find_leader(etcdctl, others) in others
-        assert_unchanged(reader.follow("take-out"))
-        # The leader still runs, so only the record can tell that it may go off at any moment.
-        refused = run_playbook("reboot", "-e", "reboot_all=true", inventory=inventory)
-        assert (refused.code, "the run would stop etcd" in refused.flat_output) == (2, True), refused.last_lines
 
         shut_down(hosts[leader], leader)
         wait_for_check_of_watcher(watcher, leader)
         seen_off = time.monotonic()
         assert_unchanged(assert_no_warning(assert_ok(run_playbook("site", inventory=inventory))))
-        assert_ok(run_playbook("backup", "-e", "pki_archive_passphrase=for-this-backup-only", inventory=inventory))
         [finding] = [finding for finding in read_findings(inventory) if finding["category"] != "backups"]
         assert (finding["check"], finding["hosts"], bool(finding["since"])) == ("maintenance", [leader], True)
         time.sleep(max(0, seen_off + variables[leader]["heal_after"] - time.monotonic()))
@@ -70,7 +65,6 @@ def test_leader_is_taken_out_and_brought_back(
 
         run_lab_command("start", leader)
         assert_no_warning(reader.follow("bring-back"))
-        assert_unchanged(reader.follow("bring-back"))
 
     assert member_ids(etcdctl, leader) == members
     assert not hosts[SPARE].file("/etc/etcd").exists

@@ -1,1 +1,0 @@
-../../../../../lab/group_vars/all.yml
