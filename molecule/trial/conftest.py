@@ -16,5 +16,5 @@ def cluster(inventory, api, kubectl, hosts, addresses, etcdctl):
 
 @pytest.fixture(scope="session")
 def trial_snapshot():
-    """Where the last snapshot before the completion is kept."""
+    """Where the snapshot of the first run of the completion is kept."""
     return Path(os.environ["MOLECULE_EPHEMERAL_DIRECTORY"], "before-upgrade.db")

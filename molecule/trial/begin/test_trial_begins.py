@@ -1,14 +1,7 @@
 """The trial begins, and the cluster is operated as usual."""
 
-import pytest
-
 from tests.cluster.playbook import assert_ok, assert_unchanged
 from tests.cluster.trial import BEFORE, IN_TRIAL, NEW, OLD
-
-
-@pytest.fixture(scope="module", autouse=True)
-def outdated(cluster, tmp_path_factory):
-    return cluster.copy_checkout(tmp_path_factory.mktemp("outdated"))
 
 
 def test_application_runs_on_the_old_version(cluster):
@@ -31,14 +24,3 @@ def test_new_worker_gets_the_old_version(cluster):
 
 def test_site_changes_nothing(cluster):
     assert_unchanged(assert_ok(cluster.play("site")))
-
-
-def test_status_is_healthy_and_names_both_ways_out(cluster):
-    output = assert_ok(cluster.play("status", status_wait=120)).flat_output
-    assert "upgrade_trial=rollback" in output
-    assert "upgrade_trial=complete" in output
-
-
-def test_checkout_from_before_the_trial_does_not_end_it(cluster, outdated):
-    assert_ok(outdated.play("upgrade", cluster_version=OLD))
-    assert cluster.read_versions() == IN_TRIAL

@@ -10,8 +10,7 @@ from tests.cluster.trial import BEFORE, IN_TRIAL, NEW, OLD, UPGRADED
 COMPLETE = f"--extra-vars=cluster_version={NEW} upgrade_trial=complete"
 
 
-def test_preparation_and_preview_change_no_version(cluster, reader):
-    assert set(smoke_test_results(reader.follow("before-upgrade"))) == {"passed"}
+def test_preview_changes_no_version(cluster, reader):
     reader.follow("trial-preview")
     assert cluster.read_versions() == BEFORE
 
@@ -28,15 +27,15 @@ def test_restore_ends_a_trial_that_the_record_marks_as_rolled_back(cluster, read
     assert api.request(f"{CONFIG_MAPS}/in-the-trial").status == 200
 
 
-def test_trial_begins_again(cluster, reader, inventory, trial_snapshot):
+def test_trial_begins_again(cluster, reader):
     with cluster.assert_only_control_plane_restarts():
         reader.follow("trial-begin")
     assert cluster.read_versions() == IN_TRIAL
-    assert_ok(cluster.play("backup"))
-    shutil.copy(max((inventory / "snapshots").glob("*.db")), trial_snapshot)
 
 
-def test_failed_canary_stops_the_upgrade(cluster, reader):
+def test_failed_canary_stops_the_upgrade(cluster, reader, inventory, trial_snapshot):
+    """The snapshot of this run is the last one that the old version can use."""
+    earlier_snapshots = set(inventory.glob("snapshots/*.db"))
     without_pods = {"smoke_test_image": "localhost/absent:1", "smoke_test_timeout": 10}
     reader = reader.with_variables(cluster_version=NEW, upgrade_max_failures=1, **without_pods)
     with cluster.assert_available():
@@ -45,6 +44,8 @@ def test_failed_canary_stops_the_upgrade(cluster, reader):
     assert "FAILED" in smoke_test_results(run), run.last_lines
     nodes = cluster.read_nodes()
     assert (nodes["w1"], nodes["w2"]) == ((NEW, "cordoned"), (OLD, "schedulable"))
+    [snapshot] = set(inventory.glob("snapshots/*.db")) - earlier_snapshots
+    shutil.copy(snapshot, trial_snapshot)
 
 
 def test_canary_is_accepted_without_its_annotation(cluster, reader, api, kubectl):

@@ -1,9 +1,11 @@
-"""The commands of docs/recover.md#undo-a-minor-upgrade-with-a-snapshot, with a snapshot from the trial. This file needs the directory complete."""
+"""The commands of docs/recover.md#undo-a-minor-upgrade-with-a-snapshot, with the snapshot of the completion. This file needs the directory complete."""
+
+import dataclasses
 
 import pytest
 
 from tests.cluster.objects import CONFIG_MAPS, create_config_map
-from tests.cluster.playbook import assert_ok, assert_unchanged, smoke_test_results
+from tests.cluster.playbook import assert_unchanged, smoke_test_results
 from tests.cluster.trial import BEFORE, OLD, UPGRADED
 
 
@@ -41,6 +43,9 @@ def test_objects_go_back_but_the_volume_does_not(cluster, api):
 
 
 def test_cluster_is_healthy_and_keeps_its_versions(cluster, reader):
-    assert_unchanged(assert_ok(cluster.play("site")))
-    assert set(smoke_test_results(reader.follow("after-restore"))) == {"passed"}
+    run = reader.follow("after-restore")
+    # site is the first of the commands.
+    recap_of_site = run.output.split("PLAY RECAP")[1]
+    assert_unchanged(dataclasses.replace(run, output=recap_of_site))
+    assert set(smoke_test_results(run)) == {"passed"}
     assert cluster.read_versions() == BEFORE

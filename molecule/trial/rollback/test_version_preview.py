@@ -4,23 +4,21 @@ from tests.cluster.notebook import IMAGE
 from tests.cluster.trial import NEW
 from tests.manual.reader import read_playbook
 
+PODS = ("bare", "accepted")
 
-def test_dropped_flag_and_pod_without_controller_are_refused(cluster, kubectl):
+
+def test_dropped_flag_and_pod_without_controller_are_refused_unless_accepted(cluster, kubectl):
     on_worker = '--overrides={"spec": {"nodeName": "w1"}}'
-    kubectl("run", "bare", f"--image={IMAGE}", on_worker, "--command", "--", "sleep", "1000")
+    for name in PODS:
+        kubectl("run", name, f"--image={IMAGE}", on_worker, "--command", "--", "sleep", "1000")
     flags = {"concurrent-service-syncs": 2}
+    command = [word.replace("pod:shop/debug", "pod:default/accepted") for word in read_playbook("accept-finding")]
     try:
-        run = cluster.play("upgrade", "--check", cluster_version=NEW, masters_controller_manager_flags=flags)
-        accept = [
-            word.replace("release:shop/web,pod:shop/debug", "pod:default/bare")
-            for word in read_playbook("accept-finding")
-        ]
-        accepted = cluster.play(*accept, "--check", cluster_version=NEW, masters_controller_manager_flags=flags)
+        run = cluster.play(*command, "--check", cluster_version=NEW, masters_controller_manager_flags=flags)
     finally:
-        kubectl("delete", "pod", "bare", "--now")
+        kubectl("delete", "pod", *PODS, "--now")
     assert run.code != 0, run.last_lines
     assert "ERROR [setting:concurrent-service-syncs]" in run.flat_output, run.last_lines
     assert "ERROR [pod:default/bare]" in run.flat_output, run.last_lines
+    assert "ERROR [pod:default/accepted]" not in run.flat_output, run.last_lines
     assert "Could not be checked" not in run.flat_output, run.last_lines
-    assert "ERROR [setting:concurrent-service-syncs]" in accepted.flat_output, accepted.last_lines
-    assert "ERROR [pod:default/bare]" not in accepted.flat_output, accepted.last_lines
