@@ -1,4 +1,5 @@
 ---
+# Two masters are workers too. The third has the taint of masters.
 masters:
   hosts:
     m1: {ansible_host: 192.168.77.11}
@@ -6,4 +7,5 @@ masters:
     m3: {ansible_host: 192.168.77.13}
 workers:
   hosts:
-    w1: {ansible_host: 192.168.77.21}
+    m2:
+    m3:

@@ -76,7 +76,7 @@ def upgrade(
 
     def under_the_probe(settings: Mapping[str, object]) -> Run:
         members = liveness_checks(addresses, group_hosts("etcd"), client=etcd_client)
-        with assert_available(api, addresses, through="w1", servers=group_hosts("masters"), etcd=members) as probe:
+        with assert_available(api, addresses, through="m3", servers=group_hosts("masters"), etcd=members) as probe:
             run = assert_ok(run_playbook("upgrade", extra(settings), inventory=inventory))
         result = probe.result
         report(
@@ -135,7 +135,7 @@ def test_next_version_runs_with_the_setting(
     assert running() == expected({**NEWEST, "kubernetes": NEXT})
     assert f"Kubernetes {NEXT} is not supported" in run.flat_output
     status = assert_ok(run_playbook("status", extra(TRIED), inventory=inventory))
-    assert f"kubernetes {NEXT} is not supported by this collection (on m1, m2, m3, w1)" in status.flat_output
+    assert f"kubernetes {NEXT} is not supported by this collection (on m1, m2, m3)" in status.flat_output
 
 
 def test_site_changes_nothing_afterwards(inventory: Path) -> None:
