@@ -1,8 +1,9 @@
 ---
+# The tests remove w1.
 masters:
   hosts:
     m1: {ansible_host: 192.168.77.11}
 workers:
   hosts:
+    m1:
     w1: {ansible_host: 192.168.77.21}
-    w2: {ansible_host: 192.168.77.22}

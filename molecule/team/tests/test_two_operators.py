@@ -80,7 +80,7 @@ def test_anna_cannot_undo_a_password_of_ben():
     set_password(BEN, "the-second-password")
     push(BEN)
     run(BEN, "site")
-    ANNA.write("inventory/host_vars/w1.yml", "node_labels: {owner: anna}\n")
+    ANNA.write("inventory/host_vars/m1.yml", "node_labels: {owner: anna}\n")
     ANNA.type("git add --all && git commit --message=label")
     refusal = run(ANNA, "site", fails=True).output
     assert "registry.example.com.password" in refusal
@@ -107,9 +107,9 @@ def test_ben_revokes_a_person():
 
 
 def test_anna_removes_a_worker_and_the_person_stays_revoked():
-    run(ANNA, "remove -e remove_hosts=w2")
+    run(ANNA, "remove -e remove_hosts=w1")
     groups = yaml.safe_load((ANNA.directory / HOSTS).read_text())
-    del groups["workers"]["hosts"]["w2"]
+    del groups["workers"]["hosts"]["w1"]
     ANNA.write(HOSTS, yaml.safe_dump(groups))
     assert list_changes(ANNA) == f" M {HOSTS}\n"
     push(ANNA)
