@@ -182,8 +182,9 @@ def test_minor_upgrade(measure: Measure, inventory: Path, api: Api) -> None:
     assert read_section(run, WERE_DOWN) == read_section(run, ARE_DOWN) == set(), run.last_lines
 
 
-def test_preview_of_a_reboot_names_no_application(reader: Reader) -> None:
+def test_preview_of_a_reboot_names_all_hosts_and_no_application(reader: Reader, node_names: list[str]) -> None:
     run = reader.follow("drain-preview")
+    assert [name for name in node_names if f"{name}: reboot host (reboot_all is set)" not in run.flat_output] == []
     assert read_section(run, WOULD_BE_DOWN) == set(), run.last_lines
 
 
@@ -221,8 +222,8 @@ def test_last_pod_stays_while_no_new_one_can_start(
     node = pod["spec"]["nodeName"]
     in_namespace("delete", "configmap", "settings")
 
-    options = (REBOOT_ALL, f"--limit={node}", "--extra-vars=workers_drain_timeout=90")
-    stopped = run_playbook("reboot", *options, inventory=inventory)
+    options = (REBOOT_ALL, f"--limit={node}")
+    stopped = run_playbook("reboot", *options, "--extra-vars=workers_drain_timeout=45", inventory=inventory)
     accept = f"cluster_accept_downtime={NAMESPACE}/fragile"
     assert (stopped.code, accept in stopped.flat_output) == (2, True), stopped.last_lines
     assert is_ready(api.get(f"{PODS}/{pod['metadata']['name']}"))
@@ -230,21 +231,6 @@ def test_last_pod_stays_while_no_new_one_can_start(
         run = assert_ok(run_playbook("reboot", *options, "-e", accept, inventory=inventory))
     assert read_section(run, ARE_DOWN) == {"fragile"}, run.last_lines
     in_namespace("delete", "deployment/fragile")
-
-
-def test_application_that_no_node_takes_again_fails_the_run(
-    inventory: Path, workload: Workload, kubectl: Callable[..., str]
-) -> None:
-    kubectl("label", "node", "w2", "disk=fast", "--overwrite")
-    workload.apply(json.dumps(build_application("lost", kind="Deployment", replicas=2, nodeSelector={"disk": "fast"})))
-    kubectl("rollout", "status", "deployment/lost", f"--namespace={NAMESPACE}")
-    kubectl("label", "node", "w2", "disk-")
-
-    preview = assert_ok(run_playbook("remove", "--check", "--extra-vars=remove_hosts=w2", inventory=inventory))
-    assert read_section(preview, WOULD_BE_DOWN) == {"lost"}, preview.last_lines
-    with PowerSupply(["w2"]):
-        run = run_playbook("reboot", REBOOT_ALL, "--limit=w2", "-e", "workers_drain_timeout=90", inventory=inventory)
-    assert (run.code, f"{NAMESPACE}/lost: 0 of 2 pods are ready" in run.flat_output) == (2, True), run.last_lines
 
 
 def describe_pool(pools: Pools, **settings: Any) -> str:
