@@ -37,18 +37,6 @@ CHOSEN_FILES = pytest.StashKey[list[Path]]()
 ALL_LEFT_OUT = pytest.StashKey[bool]()
 
 
-def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
-    """Run each test with the fixture `rebooted_host` once for every host. `make test-lab` takes one worker, because another test powers a master off."""
-    if "rebooted_host" in metafunc.fixturenames:
-        groups = yaml.safe_load(
-            Path(os.environ["MOLECULE_SCENARIO_DIRECTORY"], "inventory/hosts.yml").read_text(encoding="utf-8")
-        )
-        hosts = sorted(groups["masters"]["hosts"] | groups["workers"]["hosts"])
-        metafunc.parametrize(
-            "rebooted_host", sorted(groups["workers"]["hosts"])[:1] if os.environ.get("QUORATE_TEST_SHORT") else hosts
-        )
-
-
 def pytest_configure(config: pytest.Config) -> None:
     """Choose the files for `make molecule FILE=...`. Molecule itself can only run directories."""
     names = os.environ.get("QUORATE_TEST_FILES", "").split()

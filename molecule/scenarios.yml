@@ -43,6 +43,10 @@ drains:
 rotate:
   tier: long
 
+upkeep:
+  tier: long
+  untimed: true
+
 lock_out:
   tier: long
   untimed: true
@@ -124,10 +128,6 @@ adopt:
   tier: long
   binaries: [previous_kubernetes]
 
-upgrade_failure:
-  tier: release
-  binaries: [previous_kubernetes]
-
 versions:
   tier: release
   binaries: [all_kubernetes]
@@ -185,7 +185,4 @@ policies:
   tier: release
 
 pressure:
-  tier: release
-
-server:
   tier: release

@@ -16,7 +16,7 @@ scenario:
 dependency:
   name: shell
   enabled: true
-  command: ${MOLECULE_PROJECT_DIRECTORY}/tests/gate/install.sh ${QUORATE_TEST_INSTALL:-package} ${MOLECULE_EPHEMERAL_DIRECTORY}/collections
+  command: ${MOLECULE_PROJECT_DIRECTORY}/tests/gate/install.sh package ${MOLECULE_EPHEMERAL_DIRECTORY}/collections
 ansible:
   executor:
     args:

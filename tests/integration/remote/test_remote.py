@@ -1,4 +1,4 @@
-"""The remote, with the real rclone and a folder. The scenario rotate has an S3 server."""
+"""The remote, with the real rclone and a folder. The scenario upkeep has an S3 server."""
 
 from __future__ import annotations
 

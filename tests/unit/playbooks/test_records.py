@@ -1,4 +1,4 @@
-"""The records in the cluster and the places of its state, with played hosts. The scenario rotate has real ones."""
+"""The records in the cluster and the places of its state, with played hosts. The scenario upkeep has real ones."""
 
 from __future__ import annotations
 
