@@ -79,6 +79,7 @@ def run(tmp_path):
     return playbook
 
 
+@pytest.mark.long
 def test_inventory_of_the_survey_is_accepted_and_no_key_is_logged(run, tmp_path):
     output = run("-vvv", "-i", "m1,m2,m3,w1", "quorate.kubernetes.adopt_survey")
     assert "The cluster can be adopted" in output

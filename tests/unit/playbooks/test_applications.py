@@ -8,8 +8,6 @@ import shlex
 
 import pytest
 
-from tests.bench.played.cluster import Cluster
-
 pytestmark = pytest.mark.long
 
 APPLICATIONS = {"Deployment shop/web": {"node": "w0001"}, "Deployment shop/fragile": {"node": "w0002", "breaks": True}}
@@ -17,10 +15,8 @@ REBOOT = ("reboot", "--extra-vars=reboot_all=true")
 
 
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    found = Cluster(tmp_path_factory.mktemp("played"), masters=1)
-    found.add_workers(3)
-    found.playbook("site").ok()
+def cluster(build_cluster):
+    found = build_cluster(masters=1, workers=3)
     found.host("m1").path("/applications.json").write_text(json.dumps(APPLICATIONS))
     return found
 

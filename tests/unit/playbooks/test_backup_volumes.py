@@ -8,7 +8,6 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._status._model import LAST_BACKUP
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock._claim import RECORDS
-from tests.bench.played.cluster import Cluster
 
 pytestmark = pytest.mark.long
 
@@ -20,11 +19,8 @@ def back_up(cluster):
     return has_asked, json.loads(cluster.host("m1").path(RECORDS).read_text())["backup"].get("volumes")
 
 
-def test_times_of_volumes_are_recorded_and_outlast_a_failure_of_the_probe(tmp_path):
-    cluster = Cluster(tmp_path, masters=1)
-    cluster.allow_backups()
-    cluster.add_workers(1)
-    cluster.playbook("site").ok()
+def test_times_of_volumes_are_recorded_and_outlast_a_failure_of_the_probe(build_cluster):
+    cluster = build_cluster(masters=1, workers=1, backups=True)
     assert back_up(cluster) == (False, None)
 
     store = cluster.host("m1").store()

@@ -7,7 +7,6 @@ from cryptography import x509
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._hosts import _expulsion
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
-from tests.bench.played.cluster import Cluster
 
 pytestmark = pytest.mark.long
 
@@ -18,11 +17,8 @@ RESET = ("reset", f"--limit={WORKER}", "--extra-vars=reset_confirmed=true")
 
 
 @pytest.fixture(scope="module")
-def built(tmp_path_factory):
-    cluster = Cluster(tmp_path_factory.mktemp("bans"))
-    cluster.add_workers(2)
-    cluster.playbook("site").ok()
-    return cluster
+def built(build_cluster):
+    return build_cluster(masters=3, workers=2)
 
 
 @pytest.fixture

@@ -10,6 +10,8 @@ import sys
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from tests import observations
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -69,6 +71,7 @@ def rendered(folder: Path, **settings: str) -> dict[str, Any]:
     return {one["name"]: one for line in record.read_text(encoding="utf-8").splitlines() for one in json.loads(line)}
 
 
+@pytest.mark.long
 def test_injected_facts_and_private_role_variables_change_no_component(tmp_path: Path) -> None:
     collection = tmp_path / "ansible_collections/quorate/kubernetes"
     for name in ("meta", "plugins", "roles"):

@@ -75,6 +75,7 @@ def folder(tmp_path: Path) -> Path:
     return tmp_path / "prod"
 
 
+@pytest.mark.long
 def test_second_cluster_is_refused_and_the_first_one_can_move(folder: Path, tmp_path: Path) -> None:
     code, output = run(folder / "hosts.yml", AUTHORITIES, KUBECONFIG)
     assert code == 0, output
@@ -98,6 +99,7 @@ def test_denial_of_a_master_returns_to_the_record(folder: Path, task: dict[str, 
     assert (folder / "expelled_hosts.txt").read_text(encoding="utf-8").startswith("w9 expelled at 2026-11-21")
 
 
+@pytest.mark.long
 def test_expelled_host_in_an_inventory_without_the_record_is_refused(folder: Path) -> None:
     code, output = run(folder / "hosts.yml", refusing("w1"), AUTHORITIES)
     assert code != 0

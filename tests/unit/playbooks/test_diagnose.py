@@ -7,18 +7,14 @@ import shutil
 
 import pytest
 
-from tests.bench.played.cluster import Cluster
 from tests.cluster.diagnosis import texts
 from tests.cluster.secrets import TEST_SECRET, control_node_secrets, secrets_in_text
 from tests.unit.playbooks.test_witness import state
 
 
 @pytest.fixture(scope="module")
-def built(tmp_path_factory):
-    found = Cluster(tmp_path_factory.mktemp("played"), masters=1)
-    found.add_workers(3)
-    found.playbook("site").ok()
-    return found
+def built(build_cluster):
+    return build_cluster(masters=1, workers=3)
 
 
 @pytest.fixture
@@ -100,11 +96,9 @@ def test_archive_is_written_without_a_master(cluster, dead):
 
 
 @pytest.mark.long
-def test_refusal_for_all_hosts_is_named(tmp_path):
+def test_refusal_for_all_hosts_is_named(build_cluster):
     """An empty member cannot join under this limit. The task that finds this runs once, so Ansible drops the worker too."""
-    cluster = Cluster(tmp_path)
-    cluster.add_workers(1)
-    cluster.playbook("site").ok()
+    cluster = build_cluster(masters=3, workers=1)
     cluster.host("m3").empty()
     cluster.variables["workers_kubelet_flags"] = {"v": 3}
     _run, files = diagnose(cluster, "--limit=m3,w0001")

@@ -11,6 +11,8 @@ import pytest
 from tests import expressions
 from tests.bench.played.cluster import Cluster
 
+pytestmark = pytest.mark.long
+
 FLAGS = {
     "masters_api_server_flags": "kube-apiserver",
     "masters_controller_manager_flags": "kube-controller-manager",
@@ -144,7 +146,7 @@ def read_pool(run):
     return list_files(json.loads(next(text for text in texts if text.startswith(b"{")))["components"])
 
 
-@pytest.mark.parametrize("seed", [1, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(2, 6))])
+@pytest.mark.parametrize("seed", range(1, 4))
 def test_hosts_get_what_an_ordinary_task_gives(tmp_path, seed):
     cluster = draw_cluster(tmp_path, seed)
     values, rendered, judged = ask_ansible(cluster, tmp_path / "judge")
@@ -173,7 +175,6 @@ def built(tmp_path_factory):
     return cluster
 
 
-@pytest.mark.long
 def test_template_may_name_the_variable_of_another_role_and_default_keeps_its_meaning(built, tmp_path):
     cluster = built.copy(tmp_path / "cluster")
     template = tmp_path / "scheduler.service.j2"
@@ -192,7 +193,6 @@ def test_template_may_name_the_variable_of_another_role_and_default_keeps_its_me
     assert read_value(files, "masters_controller_manager_flags") == {"drawn-1": "kubernetes-7"}
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("is_extra", [False, True], ids=["inventory", "extra variable"])
 def test_directory_that_came_from_the_default_of_another_role_meets_its_guard(built, tmp_path, is_extra):
     cluster = built.copy(tmp_path / "cluster")

@@ -129,6 +129,7 @@ def another_run(heal: Heal) -> Iterator[int]:
         process.kill()
 
 
+@pytest.mark.long
 def test_mode_look_writes_only_its_memory(heal: Heal) -> None:
     code, output = heal.run("look", [])
     assert code == 0, output
@@ -157,6 +158,7 @@ def test_recovered_member_is_removed_from_the_record(heal: Heal, mode: str) -> N
     assert not heal.is_recorded
 
 
+@pytest.mark.long
 def test_member_that_dies_again_stays_in_the_record(heal: Heal) -> None:
     code, output = heal.run("patient", [], ["e2"])
     assert code == 0, output
@@ -164,6 +166,7 @@ def test_member_that_dies_again_stays_in_the_record(heal: Heal) -> None:
     assert heal.is_recorded
 
 
+@pytest.mark.long
 def test_members_are_asked_again_after_the_hook_has_made_a_spare(heal: Heal, tmp_path: Path) -> None:
     heal.record.unlink()
     groups = yaml.safe_load((heal.inventory / "hosts.yml").read_text(encoding="utf-8"))

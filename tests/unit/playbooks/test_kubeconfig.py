@@ -4,17 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from tests.bench.played.cluster import Cluster
-
 pytestmark = pytest.mark.long
 
 
 @pytest.fixture(scope="module")
-def built(tmp_path_factory):
-    cluster = Cluster(tmp_path_factory.mktemp("played"))
-    cluster.add_workers(1)
-    cluster.playbook("site").ok()
-    return cluster
+def built(build_cluster):
+    return build_cluster(masters=3, workers=1)
 
 
 @pytest.fixture

@@ -12,19 +12,14 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._lock import _claim, _run_lock
 from tests import claims
-from tests.bench.played.cluster import Cluster
 from tests.cluster.wait import wait_until
 
 HOLDER = {"user": "anna", "machine": "laptop", "playbook": "upgrade", "since": "noon"}
 
 
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    found = Cluster(tmp_path_factory.mktemp("played"))
-    found.allow_backups()
-    found.add_workers(2)
-    found.playbook("site").ok()
-    return found
+def cluster(build_cluster):
+    return build_cluster(masters=3, workers=2, backups=True)
 
 
 def claims_of(cluster):

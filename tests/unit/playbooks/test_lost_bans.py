@@ -11,7 +11,6 @@ import yaml
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _x509
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki import _kubeconfig
-from tests.bench.played.cluster import Cluster
 
 pytestmark = pytest.mark.long
 
@@ -21,12 +20,9 @@ REFUSAL = "REFUSE ALL EARLIER KUBECONFIGS"
 
 
 @pytest.fixture(scope="module")
-def built(tmp_path_factory):
+def built(build_cluster):
     """Anna has got a file after the backup, which the checkout `old` does not know."""
-    found = Cluster(tmp_path_factory.mktemp("played"), masters=1)
-    found.add_workers(1)
-    found.allow_backups()
-    found.playbook("site").ok()
+    found = build_cluster(masters=1, workers=1, backups=True)
     found.playbook("backup").ok()
     shutil.copytree(found.inventory, found.folder / "old")
     found.playbook("kubeconfig", "-e", "pki_user=anna pki_user_groups=ops").ok()

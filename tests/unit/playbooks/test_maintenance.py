@@ -310,10 +310,8 @@ def test_hooks_enclose_the_maintenance(built: Cluster, tmp_path: Path) -> None:
 
 
 @long
-def test_only_master_is_taken_out_with_a_warning(tmp_path: Path) -> None:
-    cluster = Cluster(tmp_path, masters=1)
-    cluster.add_workers(1)
-    cluster.playbook("site").ok()
+def test_only_master_is_taken_out_with_a_warning(build_cluster) -> None:
+    cluster = build_cluster(masters=1, workers=1)
     assert "The API is down while it is off." in take_out(cluster, "m1").ok().output
     assert_refused(cluster.playbook("site"), "the cluster has no other master")
     bring_back(cluster, "m1").ok()

@@ -17,6 +17,7 @@ SSH = shutil.which("ssh")  # before the tests replace it
 PLAYBOOKS = sorted(f"quorate.kubernetes.{path.stem}" for path in ROOT.glob("playbooks/*.yml"))
 SITE = {"import_playbook": "quorate.kubernetes.site"}
 OWN_PLAY = {"hosts": "localhost", "gather_facts": False, "tasks": [{"debug": {"msg": "my own task"}, "tags": ["mine"]}]}
+LONG = pytest.mark.long
 
 
 @pytest.fixture
@@ -51,10 +52,12 @@ def run(tmp_path):
     "arguments",
     [
         pytest.param(("quorate.kubernetes.site", "--tags", "etcd"), id="unknown tag"),
-        pytest.param(("quorate.kubernetes.status", "--skip-tags", "untagged"), id="all tasks skipped"),
-        pytest.param(("quorate.kubernetes.remove", "--tags", "always"), id="playbook with another first play"),
-        pytest.param(("quorate.kubernetes.heal_by_event", "--tags", "etcd"), id="playbook without a plan"),
-        pytest.param(("own.yml", "--tags", "etcd"), id="import without a tag"),
+        pytest.param(("quorate.kubernetes.status", "--skip-tags", "untagged"), id="all tasks skipped", marks=LONG),
+        pytest.param(
+            ("quorate.kubernetes.remove", "--tags", "always"), id="playbook with another first play", marks=LONG
+        ),
+        pytest.param(("quorate.kubernetes.heal_by_event", "--tags", "etcd"), id="playbook without a plan", marks=LONG),
+        pytest.param(("own.yml", "--tags", "etcd"), id="import without a tag", marks=LONG),
     ],
 )
 def test_tags_that_leave_out_the_work_are_refused(arguments, run):
@@ -70,6 +73,7 @@ def test_heal_by_event_fails_if_heal_fails(run, tmp_path):
     assert "this inventory does not exist" in output
 
 
+@pytest.mark.long
 def test_import_with_a_tag_can_be_left_out_and_chosen(run):
     plays = [OWN_PLAY, {**SITE, "tags": ["cluster"]}]
     code, output = run("own.yml", "--tags", "mine", plays=plays)
@@ -78,11 +82,13 @@ def test_import_with_a_tag_can_be_left_out_and_chosen(run):
     assert (code != 0, "my own task" in output, "Observe the host" in output) == (True, False, True), output
 
 
+@pytest.mark.long
 def test_import_can_be_left_out_by_a_condition(run):
     code, output = run("own.yml", plays=[{**SITE, "when": False}])
     assert code == 0, output
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "options"),
     [
@@ -106,7 +112,7 @@ def test_run_that_starts_at_a_later_task_is_refused(run):
 @pytest.mark.parametrize("options", [("--limit", "masters"), ()], ids=["limit", "no limit"])
 @pytest.mark.parametrize(
     "playbook",
-    [pytest.param(name, marks=() if name.endswith((".site", ".pin")) else pytest.mark.long) for name in PLAYBOOKS],
+    [pytest.param(name, marks=() if name.endswith(".site") else LONG) for name in PLAYBOOKS],
 )
 def test_inventory_without_hosts_is_no_success(playbook, options, run, tmp_path):
     (tmp_path / "hosts.json").unlink()
@@ -158,6 +164,7 @@ def test_ssh_has_keepalives(given, interval, run, tmp_path):
     assert f"serveraliveinterval {interval}" in (tmp_path / "settings").read_text(encoding="utf-8").splitlines()
 
 
+@pytest.mark.long
 def test_each_play_names_a_field_of_the_plan(run):
     code, output = run("--syntax-check", *PLAYBOOKS)
     assert (code, "WARNING" in output) == (0, False), output

@@ -172,6 +172,7 @@ def files_of(published, pool, name="web-1"):
     return {file.path: file.content for component in components for file in component.list_written_files()}
 
 
+@pytest.mark.long
 def test_only_a_pool_with_trusted_cas_gets_them(published):
     secrets = {pool: published[2][f"quorate-pool-{pool}"] for pool in ("web", "private")}
     [(name, text)] = json.loads(secrets["private"]["definition.json"])["trusted_cas"].items()

@@ -320,6 +320,7 @@ def test_preview_counts_the_earlier_members_as_healthy(reboot: Callable[..., Run
     ]
 
 
+@pytest.mark.long
 def test_run_stops_at_a_host_that_does_not_come_back(reboot: Callable[..., Run]) -> None:
     run = reboot("--extra-vars=reboot_timeout=2", lost="m3")
     assert run.code != 0
@@ -339,6 +340,7 @@ def test_run_fails_if_a_host_does_not_show_its_steps(reboot: Callable[..., Run],
     assert "after_run m1" not in hook_calls(run.output)
 
 
+@pytest.mark.long
 def test_same_command_continues_an_interrupted_run(reboot: Callable[..., Run]) -> None:
     cordoned = {
         "metadata": {"name": "w1", "labels": {}, "annotations": {"quorate.io/cordoned-by": "quorate"}},

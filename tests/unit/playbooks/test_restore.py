@@ -79,6 +79,7 @@ def test_question_names_the_latest_snapshot_and_where_its_key_is(store, tmp_path
         assert words in output
 
 
+@pytest.mark.long
 def test_confirmation_counts_only_for_the_content_of_the_preview(store, tmp_path):
     backup(store, 1)
     _code, output = preflight(tmp_path, restore_confirmed="")
@@ -94,6 +95,7 @@ def test_confirmation_counts_only_for_the_content_of_the_preview(store, tmp_path
     assert (code, f"and not {sha256}" in output) == (2, True), output
 
 
+@pytest.mark.long
 def test_key_that_pki_has_lost_comes_from_an_archive_or_is_given_up(store, tmp_path):
     name = backup(store, 1)
     rotate(store)
@@ -113,6 +115,7 @@ def test_key_that_pki_has_lost_comes_from_an_archive_or_is_given_up(store, tmp_p
     assert (code, "LOST FOR GOOD" in output) == (0, True), output
 
 
+@pytest.mark.long
 def test_checkout_that_is_older_than_the_snapshot_is_refused_without_any_running_master(store, tmp_path):
     shutil.copytree(store.directory, tmp_path / "stale")
     rotate(store)

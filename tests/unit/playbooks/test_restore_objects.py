@@ -4,16 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from tests.bench.played.cluster import Cluster
-
 pytestmark = pytest.mark.long
 
 
-def test_bad_input_reaches_no_master(tmp_path):
-    cluster = Cluster(tmp_path)
-    cluster.allow_backups()
-    cluster.add_workers(1)
-    cluster.playbook("site").ok()
+def test_bad_input_reaches_no_master(build_cluster):
+    cluster = build_cluster(masters=3, workers=1, backups=True)
     cluster.playbook("backup").ok()
     for setting, reason in (
         ("namespace=", "-e restore_objects_namespace=NAME"),

@@ -153,9 +153,11 @@ def play(tmp_path: Path) -> Play:
 @pytest.mark.parametrize(
     ("plan", "lost"),
     [
-        pytest.param({"etcd": "restart"}, "m2: etcd_quorum restart", id="before a member is restarted"),
+        pytest.param(
+            {"etcd": "restart"}, "m2: etcd_quorum restart", id="before a member is restarted", marks=pytest.mark.long
+        ),
         pytest.param({"etcd": "restart"}, "m2: components etcd", id="while a member is restarted"),
-        pytest.param({}, "m2: api_servers_info", id="before an API server is restarted"),
+        pytest.param({}, "m2: api_servers_info", id="before an API server is restarted", marks=pytest.mark.long),
         pytest.param({}, "m2: components kube-controller-manager kube-scheduler", id="while controllers are restarted"),
     ],
 )
@@ -232,6 +234,7 @@ ROTATION = """
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("expired", "stopped"),
     [

@@ -213,6 +213,7 @@ def test_run_with_a_limit_fails_too(status: Status) -> None:
     assert (status.report["categories"]["api"], status.report["categories"]["etcd"]) == ("healthy", "healthy")
 
 
+@pytest.mark.long
 def test_master_that_is_not_built_yet_does_not_ask(status: Status) -> None:
     """It has no certificate for etcd."""
     code, output = status.run({"m1 host_facts": [observation([])]})
@@ -220,6 +221,7 @@ def test_master_that_is_not_built_yet_does_not_ask(status: Status) -> None:
     assert [call for call in status.calls if not call.endswith("host_facts")] == ["m2 cluster_info"]
 
 
+@pytest.mark.long
 def test_run_waits_until_nothing_is_broken(status: Status) -> None:
     code, output = status.run(
         {
@@ -238,6 +240,7 @@ def test_run_waits_until_nothing_is_broken(status: Status) -> None:
     assert "HEALTHY  kubernetes" in output
 
 
+@pytest.mark.long
 def test_etcd_on_hosts_of_its_own(status: Status) -> None:
     """Each host is contacted at most twice."""
     hosts = yaml.safe_load((status.inventory / "hosts.yml").read_text(encoding="utf-8"))
@@ -257,6 +260,7 @@ def test_etcd_on_hosts_of_its_own(status: Status) -> None:
     assert [call for call in status.calls if not call.endswith("host_facts")] == ["e1 etcd_info", "m1 cluster_info"]
 
 
+@pytest.mark.long
 def test_hardening_that_is_off_is_only_noted(tmp_path: Path) -> None:
     status = Status(tmp_path)
     pool = {"network": "10.0.1.0/24", "maximum": 1, "settings": {"workers_kubelet_config": {"podPidsLimit": -1}}}

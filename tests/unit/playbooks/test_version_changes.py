@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL, VERSIONS
 from tests.bench.played import update
-from tests.bench.played.cluster import MINORS, Cluster
+from tests.bench.played.cluster import MINORS
 
 pytestmark = pytest.mark.long
 
@@ -20,10 +20,8 @@ WORKER = "w0001"
 
 
 @pytest.fixture(scope="module")
-def built(tmp_path_factory):
-    cluster = Cluster(tmp_path_factory.mktemp("played") / "cluster", masters=1)
-    cluster.add_workers(1)
-    cluster.playbook("site").ok()
+def built(build_cluster):
+    cluster = build_cluster(masters=1, workers=1)
     update.add_programs(cluster.folder / "programs")
     cluster.variables["cluster_versions"] = {"runc": NEW["runc"]}
     return cluster
@@ -84,10 +82,8 @@ def test_pool_that_an_upgrade_has_not_reached_is_left_to_it(cluster):
     assert [given["names"] for _host, module, given in run.calls if module == "pool_nodes"] == [["web-1"]]
 
 
-def test_master_that_dies_during_a_patch_upgrade_is_removed_and_the_upgrade_goes_on(tmp_path):
-    cluster = Cluster(tmp_path)
-    cluster.add_workers(1)
-    cluster.playbook("site").ok()
+def test_master_that_dies_during_a_patch_upgrade_is_removed_and_the_upgrade_goes_on(build_cluster):
+    cluster = build_cluster(masters=3, workers=1)
     update.add_programs(cluster.folder / "programs")
     cluster.variables["cluster_version"] = NEW["kubernetes"]
     cluster.playbook("upgrade", "--limit=masters").ok()

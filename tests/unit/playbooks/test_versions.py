@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._settings._versions._versions import LEGACY_DEFAULTS
 from tests.bench.played import update
-from tests.bench.played.cluster import MINORS, ROOT, Cluster
+from tests.bench.played.cluster import MINORS, ROOT
 
 pytestmark = pytest.mark.long
 
@@ -28,11 +28,9 @@ def has(cluster, name, versions):
 
 
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
+def cluster(build_cluster):
     """It has the previous minor version, which was named only for its build."""
-    found = Cluster(tmp_path_factory.mktemp("played"), masters=1)
-    found.add_workers(1)
-    found.playbook("site").ok()
+    found = build_cluster(masters=1, workers=1)
     del found.variables["cluster_version"]
     found.collection = update.collection(found.folder / "update")
     update.add_programs(found.folder / "programs")
@@ -103,10 +101,8 @@ def test_older_collection_with_an_older_record_finishes_a_killed_upgrade(cluster
     assert cluster.playbook("site").ok().changed == []
 
 
-def test_master_that_is_lost_halfway_through_a_minor_upgrade_is_installed_by_upgrade(tmp_path):
-    cluster = Cluster(tmp_path)
-    cluster.add_workers(1)
-    cluster.playbook("site").ok()
+def test_master_that_is_lost_halfway_through_a_minor_upgrade_is_installed_by_upgrade(build_cluster):
+    cluster = build_cluster(masters=3, workers=1)
     new = _component_table.versions(MINORS[1])["kubernetes"]
     cluster.variables["cluster_version"] = new
     # The masters get the new version, and the worker stays behind.

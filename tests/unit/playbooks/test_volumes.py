@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from tests.bench.played.cluster import ROOT, Cluster
+from tests.bench.played.cluster import ROOT
 
 WORKER = "w0001"
 PATH = "/srv/{{ 6 * 7 }}"
@@ -17,10 +17,8 @@ LONG = pytest.mark.long
 
 
 @pytest.fixture(scope="module")
-def built(tmp_path_factory):
-    cluster = Cluster(tmp_path_factory.mktemp("volumes"), masters=1)
-    cluster.add_workers(2)
-    cluster.playbook("site").ok()
+def built(build_cluster):
+    cluster = build_cluster(masters=1, workers=2)
     cluster.change(WORKER, volumes=[{"name": "pvc-1", "claim": "shop/data", "path": PATH}])
     return cluster
 
@@ -39,12 +37,13 @@ def refusal(cluster, *command):
     return run.output
 
 
+@LONG
 @pytest.mark.parametrize(
     "command",
     [
-        pytest.param(REMOVE, id="remove", marks=LONG),
+        pytest.param(REMOVE, id="remove"),
         pytest.param(RESET, id="reset"),
-        pytest.param((*RESET, f"--limit={WORKER}"), id="limit", marks=LONG),
+        pytest.param((*RESET, f"--limit={WORKER}"), id="limit"),
     ],
 )
 def test_run_asks_and_then_keeps_the_volume(cluster, command):
@@ -56,8 +55,9 @@ def test_run_asks_and_then_keeps_the_volume(cluster, command):
     ]
 
 
+@LONG
 @pytest.mark.parametrize(
-    "master", [pytest.param({"fails": ["nodes_info"]}, id="API"), pytest.param({"dead": True}, id="master", marks=LONG)]
+    "master", [pytest.param({"fails": ["nodes_info"]}, id="API"), pytest.param({"dead": True}, id="master")]
 )
 def test_reset_reads_the_disk_without_an_answer(cluster, master):
     cluster.change("m1", **master)

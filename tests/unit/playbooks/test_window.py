@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorate.kubernetes.plugins.module_utils import _component_table
 from ansible_collections.quorate.kubernetes.plugins.module_utils._components._reboot_observe import RECORD
 from ansible_collections.quorate.kubernetes.plugins.module_utils._pools._model import POOL
-from tests.bench.played.cluster import MINORS, Cluster
+from tests.bench.played.cluster import MINORS
 from tests.cluster.window import FAR_AWAY, LONG_AGO, WINDOW_ENDED, write_window
 
 pytestmark = pytest.mark.long
@@ -22,10 +22,8 @@ W1, W2, W3 = WORKERS = ("w0001", "w0002", "w0003")
 
 
 @pytest.fixture(scope="module")
-def cluster(tmp_path_factory):
-    cluster = Cluster(tmp_path_factory.mktemp("played"), masters=1)
-    cluster.add_workers(len(WORKERS))
-    cluster.playbook("site").ok()
+def cluster(build_cluster):
+    cluster = build_cluster(masters=1, workers=len(WORKERS))
     cluster.variables |= {"cluster_version": NEW, "cluster_window_file": str(cluster.folder / "window.json")}
     return cluster
 

@@ -27,11 +27,8 @@ LACKS = "The inventory lacks masters and etcd members that are running: m2 (198.
 
 
 @pytest.fixture(scope="module")
-def built(tmp_path_factory):
-    found = Cluster(tmp_path_factory.mktemp("played"))
-    found.add_workers(1)
-    found.playbook("site").ok()
-    return found
+def built(build_cluster):
+    return build_cluster(masters=3, workers=1)
 
 
 @pytest.fixture

@@ -1,22 +1,16 @@
-"""State files of the step heal on the control node. The tests run ansible-playbook on localhost."""
+"""State files of the step heal on the control node. tests/unit/playbooks/test_heal.py runs it in its playbook."""
 
 from __future__ import annotations
 
 import json
-import os
-import subprocess
-import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._heal import _heal_step as action
-
-COLLECTIONS = Path(action.__file__).parents[7]
-CALLBACKS = Path(__file__).parents[5] / "callbacks"
+from tests.tasks import call_step, create_task
 
 Healing = Callable[..., dict[str, Any]]
 
@@ -50,43 +44,10 @@ AUTOMATIC = {"after": 300, "cooldown": 1800, "per_day": 3, "remember": True}
 
 @pytest.fixture
 def healing(tmp_path: Path) -> Healing:
-    def run(*options: str, **arguments: Any) -> dict[str, Any]:
-        play = {
-            "hosts": "localhost",
-            "connection": "local",
-            "gather_facts": False,
-            "tasks": [
-                {
-                    "quorate.kubernetes.step": {
-                        "run": "_operations/_heal/_heal_step.py",
-                        "directory": str(tmp_path),
-                        **arguments,
-                    }
-                }
-            ],
-        }
-        (tmp_path / "play.yml").write_text(yaml.safe_dump([play]), encoding="utf-8")
-        completed = subprocess.run(
-            [
-                Path(sys.executable).with_name("ansible-playbook"),
-                "-i",
-                "localhost,",
-                *options,
-                tmp_path / "play.yml",
-            ],
-            env={
-                **os.environ,
-                "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS),
-                "ANSIBLE_CALLBACK_PLUGINS": str(CALLBACKS),
-                "RECORD_RESULTS": "result.json",
-            },
-            capture_output=True,
-            text=True,
-            check=False,
-            cwd=tmp_path,
-        )
-        assert completed.returncode == 0, completed.stdout + completed.stderr
-        return dict(json.loads((tmp_path / "result.json").read_text(encoding="utf-8").splitlines()[-1]))
+    def run(*, check_mode: bool = False, **arguments: Any) -> dict[str, Any]:
+        result = call_step(action, create_task(check_mode=check_mode), directory=str(tmp_path), **arguments)
+        # Later tasks get lists for its tuples.
+        return dict(json.loads(json.dumps(result)))
 
     return run
 
@@ -120,8 +81,10 @@ def test_healing_from_the_first_check_to_the_record(healing: Healing, tmp_path: 
 
 
 def test_check_mode_and_runs_by_a_user_store_nothing(healing: Healing, tmp_path: Path) -> None:
-    assert healing("--check", views=views(dead="e2"), **INVENTORY, **AUTOMATIC)["decision"]["action"] == "wait"
-    assert healing("--check", state="begun", pairs={"e2": "s1"})["plan"][0].startswith("record: e2 replaced by s1 at ")
+    assert healing(check_mode=True, views=views(dead="e2"), **INVENTORY, **AUTOMATIC)["decision"]["action"] == "wait"
+    assert healing(check_mode=True, state="begun", pairs={"e2": "s1"})["plan"][0].startswith(
+        "record: e2 replaced by s1 at "
+    )
     assert healing(views=views(dead="e2"), **INVENTORY)["decision"]["action"] == "heal"
     assert [path.name for path in tmp_path.iterdir() if path.name.startswith((".q", "etcd"))] == []
 
@@ -145,7 +108,7 @@ def test_check_of_a_recovered_member_does_not_change_the_record(healing: Healing
 
 
 def test_recovered_member_is_removed_from_the_record(healing: Healing, record: Path) -> None:
-    assert healing("--check", views=views(), state="cancelled", **BEGUN)["changed"] is True
+    assert healing(check_mode=True, views=views(), state="cancelled", **BEGUN)["changed"] is True
     assert record.read_text(encoding="utf-8") == LINES
     result = healing(views=views(), state="cancelled", **BEGUN)
     assert result["plan"] == ["remove from the record: e2 replaced by s1 at 2026-11-21T12:00:00Z"]
