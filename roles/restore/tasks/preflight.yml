@@ -37,6 +37,7 @@
     path: "{{ __restore_source.snapshot }}"
     pki_directory: "{{ __restore_pki_directory }}"
     keep: "{{ restore_keep_kubeconfigs }}"
+    from_members: "{{ __restore_from_members }}"
     has_quorum: "{{ __restore_quorum }}"
     has_own_authorization: "{{ 'authorization-config' in __restore_api_server_flags }}"
   register: __restore_access

@@ -17,11 +17,13 @@ import pytest
 
 from ansible_collections.quorate.kubernetes.plugins.module_utils._etcd import _data_copy
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._operations._backup import (
+    _lost_bans,
     _snapshot,
     _snapshot_origin,
     _survivors,
 )
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._etcd_data import _recovery_plan
+from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._expulsion import _authorization
 from tests.integration.api.harness import start_cluster
 
 from .harness import NEWER, OLDER, Cluster, Host, Writer, binaries, wait_until
@@ -67,6 +69,23 @@ def start(cluster: Cluster, *hosts: Host) -> None:
 
 def hash_data(host: Host) -> dict[Path, bytes]:
     return {path: hashlib.sha256(path.read_bytes()).digest() for path in host.data.rglob("*") if path.is_file()}
+
+
+def find_doubt_about_bans(member: _recovery_plan.MemberData, snapshot: Path, *, api_server: str) -> str:
+    """Ask whether a restore from this member would revoke all kubeconfigs. Its host is a master with the bans."""
+    observation = {
+        "components": {"kube-apiserver": {"unit": {"active": api_server}}},
+        "contents": {_authorization.PATH: "authorizers: []"},
+    }
+    remains = _lost_bans.Remains(
+        masters={member.host: observation},
+        with_records=(),
+        stored_bans="",
+        members=[member],
+        has_quorum=False,
+        origin=_snapshot_origin.read_origin_before_replay(snapshot),
+    )
+    return _lost_bans.find_doubt(remains, known=())
 
 
 @pytest.mark.parametrize("version", [OLDER, NEWER])
@@ -117,6 +136,8 @@ def test_running_survivor_gives_a_new_cluster_with_all_writes(cluster: Cluster, 
                     host.stop(signal.SIGKILL)
     member = read(cluster, survivor)
     assert (member.damage, member.problem) == ("", "")
+    assert find_doubt_about_bans(member, saved(survivor), api_server="active") == ""
+    assert "has been down" in find_doubt_about_bans(member, saved(survivor), api_server="failed")
     survivor.stop(signal.SIGKILL)
     assert restore(cluster, saved(survivor), survivor, [survivor])["data_moved_to"]
     start(cluster, survivor)

@@ -47,6 +47,18 @@ def read_origin(path: Path) -> SnapshotOrigin:
     )
 
 
+def read_origin_before_replay(path: Path) -> SnapshotOrigin:
+    """Read what is known of the cluster from a snapshot that was made from the data of a member.
+
+    The etcd that has applied the log has added entries, so the index tells nothing. It has also removed all other
+    members. They cannot be told from those that had left before, so the cluster may have been smaller.
+    """
+    origin = read_origin(path)
+    with _snapshot.open_database(path) as database:
+        removed = {name.decode(errors="replace") for name, _mark in database.read_items(b"members_removed")}
+    return dataclasses.replace(origin, index=0, members=origin.members | removed)
+
+
 def read_revision(path: Path) -> int:
     """Read the revision of the last write. It is 0 if nothing was ever written."""
     with _snapshot.open_database(path) as database:

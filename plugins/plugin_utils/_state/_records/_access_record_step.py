@@ -42,6 +42,7 @@ class Arguments:
     Attributes:
         state: what has happened. C(listed) only returns a line for each user with a kubeconfig that works. C(restored)
             lets the run revoke all client certificates, unless a surviving master has the current bans.
+        from_members: for C(restored), whether this run has made the snapshot from the data of a member.
         has_own_authorization: for C(restored), whether the API servers have another authorization file than the one
             with the bans.
         has_quorum: for C(restored), whether etcd has its quorum.
@@ -51,6 +52,7 @@ class Arguments:
 
     state: Literal["issued", "listed", "restored", "revoked"]
     pki_directory: LocalPath
+    from_members: bool = False
     has_own_authorization: bool = False
     has_quorum: bool = False
     keep: bool = False
@@ -107,7 +109,7 @@ def _plan_restore(task: _base.Action, arguments: Arguments, store: _authority.Au
         return []
     topology = _cluster_topology.get_topology(task.variables)
     snapshot = Path(arguments.path)
-    remains = _collect_remains(snapshot, task.variables, has_quorum=arguments.has_quorum)
+    remains = _collect_remains(arguments, task.variables)
     known = _expulsion.select_unexpired(_inventory_records.read_expulsions(topology["directory"]), now=time.time())
     doubt = _lost_bans.find_doubt(remains, known=known)
     working = _select_working(store, task.variables)
@@ -145,17 +147,18 @@ def _select_working(store: _authority.AuthorityStore, task_vars: Mapping[str, An
     )
 
 
-def _collect_remains(snapshot: Path, task_vars: Mapping[str, Any], *, has_quorum: bool) -> _lost_bans.Remains:
+def _collect_remains(arguments: Arguments, task_vars: Mapping[str, Any]) -> _lost_bans.Remains:
     topology = _cluster_topology.get_topology(task_vars)
     memory = _memory.read()
     members = map(_survivors.load, sorted({*topology["etcd"], *topology["masters"]}))
+    read_origin = _snapshot_origin.read_origin_before_replay if arguments.from_members else _snapshot_origin.read_origin
     return _lost_bans.Remains(
         masters=_observation.get_for_hosts(topology["masters"], task_vars["hostvars"], run=topology["run"]),
         with_records=memory.with_records,
         stored_bans=memory.document.records.get(_expulsion.FILE, ""),
         members=[member for member in members if member],
-        has_quorum=has_quorum,
-        origin=_snapshot_origin.read_origin(snapshot),
+        has_quorum=arguments.has_quorum,
+        origin=read_origin(Path(arguments.path)),
     )
 
 
