@@ -155,8 +155,13 @@ newest-ansible: ## say which ansible-core the tests use; with STRICT=yes, fail i
 	@tests/gate/newest_ansible.sh
 
 .PHONY: lint
-lint: venv ## check style and types: ruff, mypy, yamllint, ansible-lint, changelog, documentation
+lint: venv ## check style and types: ruff, mypy, yamllint, changelog, documentation
 	@tests/gate/lint.sh
+
+# It starts Ansible for each playbook and role, which takes longer than all of `make test`. So `make test-lab` runs it.
+.PHONY: ansible-lint
+ansible-lint: venv ## run ansible-lint
+	@ansible-lint -q
 
 .PHONY: unit
 unit: venv ## unit tests

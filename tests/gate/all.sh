@@ -5,7 +5,7 @@
 # usage: all.sh [SCENARIO|TIER ...]
 set -euo pipefail
 
-CHECKS=(sanity importer interface-tests playbook-tests)
+CHECKS=(ansible-lint sanity importer interface-tests playbook-tests)
 if [ -z "${QUORATE_TEST_SHORT:-}" ]; then CHECKS+=(lint unit older-sanity); fi
 
 cd "$(dirname "$0")/../.."

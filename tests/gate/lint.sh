@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Run all linters. Continue after a failure, so that one run reports all problems.
+# Run all linters except ansible-lint. Continue after a failure, so that one run reports all problems.
 set -uo pipefail
 
 cd "$(dirname "$0")/../.." || exit
@@ -32,7 +32,6 @@ check ruff ruff check .
 check "ruff format" ruff format --check .
 check mypy types
 check yamllint yamllint --strict .
-check ansible-lint ansible-lint -q
 check antsibull-changelog antsibull-changelog lint
 check antsibull-docs documentation
 
