@@ -25,7 +25,7 @@ from ansible_collections.quorate.kubernetes.plugins.plugin_utils._state._pki imp
 from tests import limits
 
 ROOT = Path(action.__file__).parents[3]  # the collection, below ansible_collections/quorate/kubernetes
-INVENTORIES = Path(__file__).resolve().parents[4] / "inventories"
+INVENTORIES = ROOT / "inventories"
 
 CONNECTION = '''
 from pathlib import Path
@@ -238,6 +238,7 @@ def test_files_that_ansible_ignores_are_refused(playbook: Playbook, tmp_path: Pa
     )
 
 
+@pytest.mark.long
 def test_empty_group_masters_is_refused(playbook: Playbook) -> None:
     assert_refused(playbook.run({**GOOD, "masters": {}}), "group masters: there is no host")
 
@@ -258,6 +259,7 @@ def test_variables_of_the_command_line_and_the_play_are_checked(playbook: Playbo
     )
 
 
+@pytest.mark.long
 def test_settings_that_would_fail_later_are_refused(playbook: Playbook, tmp_path: Path) -> None:
     wrong = {
         "etcd_data_directory": "srv/etcd",
@@ -298,6 +300,7 @@ def test_settings_that_would_fail_later_are_refused(playbook: Playbook, tmp_path
     )
 
 
+@pytest.mark.long
 def test_docker_is_refused_with_a_version_that_is_only_tried(playbook: Playbook) -> None:
     minor = _version.NEXT_MINOR["kubernetes"]
     pools = {"gpu": {"network": "192.0.2.0/24", "maximum": 2, "settings": {"container_runtime_name": "docker"}}}
@@ -307,12 +310,14 @@ def test_docker_is_refused_with_a_version_that_is_only_tried(playbook: Playbook)
     assert f"Kubernetes {minor}.0-rc.0 is not supported by this collection" in run.output
 
 
+@pytest.mark.long
 def test_unknown_hook_is_refused(playbook: Playbook) -> None:
     run = playbook.run({**GOOD, "all": {"vars": {"cluster_hooks": {"before_drian": "/x.yml"}}}})
     assert_refused(run, 'all hosts: cluster_hooks has an unknown key "before_drian"')
     assert "Did you mean before_drain?" in run.output
 
 
+@pytest.mark.long
 def test_wrong_passphrase_and_key_are_refused(playbook: Playbook, tmp_path: Path) -> None:
     settings = _authority_apply.AuthoritySettings(passphrase="right-passphrase", days=3650, key_type="ecdsa-p256")
     _authority_apply.AuthorityMaker(
@@ -414,6 +419,7 @@ def test_all_hosts_get_the_same_topology(playbook: Playbook) -> None:
     assert run.topologies["w1"]["etcd"] == ["m1", "m2", "m3"]
 
 
+@pytest.mark.long
 def test_a_second_playbook_in_one_call_is_refused(playbook: Playbook) -> None:
     """The second playbook would use groups and results of the first one."""
     run = playbook.run(GOOD, playbook=CHECK + CHECK)
@@ -422,6 +428,7 @@ def test_a_second_playbook_in_one_call_is_refused(playbook: Playbook) -> None:
     assert "Call ansible-playbook once for each playbook" in " ".join(run.output.split())
 
 
+@pytest.mark.long
 def test_topology_is_complete_with_a_limit(playbook: Playbook) -> None:
     # A variable that depends on the topology cannot be checked yet, and is not an error.
     run = playbook.run(
@@ -432,7 +439,7 @@ def test_topology_is_complete_with_a_limit(playbook: Playbook) -> None:
     assert sorted(run.topologies["w1"]["hosts"]) == ["m1", "m2", "m3", "w1"]
 
 
-@pytest.mark.skipif(not INVENTORIES.is_dir(), reason="the collection was built without the example inventories")
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "layout", "counts"),
     [
@@ -471,6 +478,7 @@ def test_recorded_spare_is_an_etcd_member(playbook: Playbook, tmp_path: Path) ->
     assert (tmp_path / RECORD).read_text(encoding="utf-8") == REPLACED
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("arguments", "remains"),
     [pytest.param((), False, id="removed"), pytest.param(("--check",), True, id="not in check mode")],
@@ -485,6 +493,7 @@ def test_record_is_removed_once_the_inventory_is_changed(
     assert (REPLACED in (tmp_path / RECORD).read_text(encoding="utf-8").splitlines(keepends=True)) is remains
 
 
+@pytest.mark.long
 def test_a_record_that_cannot_be_read_is_refused(playbook: Playbook, tmp_path: Path) -> None:
     (tmp_path / RECORD).write_text("m2 is now s1\n", encoding="utf-8")
     assert_refused(playbook.run(GOOD), r"all hosts: Line 1 of etcd_replaced.txt cannot be read")
@@ -494,6 +503,7 @@ EXPELLED = "w9 expelled at 2026-11-21T12:00:00Z, its certificates end by 2999-11
 EXPIRED = "w8 expelled at 2016-11-21T12:00:00Z, its certificates end by 2017-11-21T12:00:00Z\n"
 
 
+@pytest.mark.long
 def test_expelled_hosts_are_recorded_until_their_certificates_expire(playbook: Playbook, tmp_path: Path) -> None:
     (tmp_path / "expelled_hosts.txt").write_text(EXPIRED + EXPELLED, encoding="utf-8")
     run = playbook.run(GOOD)
@@ -507,6 +517,7 @@ def test_expelled_host_in_the_inventory_is_refused(playbook: Playbook, tmp_path:
     assert_refused(playbook.run(GOOD), r"host w1: it was expelled on 2026-11-21")
 
 
+@pytest.mark.long
 def test_damaged_record_of_expelled_hosts_is_refused(playbook: Playbook, tmp_path: Path) -> None:
     (tmp_path / "expelled_hosts.txt").write_text("w9\n", encoding="utf-8")
     assert_refused(playbook.run(GOOD), r"all hosts: Line 1 of expelled_hosts.txt cannot be read")
@@ -536,6 +547,7 @@ STAGES = f"""
 """
 
 
+@pytest.mark.long
 def test_next_stage_of_a_run_has_its_own_plan(playbook: Playbook) -> None:
     run = playbook.run({"masters": hosts("m1"), "workers": hosts("w1")}, playbook=STAGES)
     assert run.code == 0, run.output
@@ -601,6 +613,7 @@ def assert_converted(shown: dict[str, Any]) -> None:
     assert "secrets" not in shown["encrypted"]
 
 
+@pytest.mark.long
 def test_roles_get_the_text_of_an_ini_file_converted(playbook: Playbook, tmp_path: Path) -> None:
     variables = "".join(f"{name}={value}\n" for name, value in AS_TEXT.items())
     own = (
@@ -626,12 +639,14 @@ def test_roles_get_the_text_of_an_ini_file_converted(playbook: Playbook, tmp_pat
     ]
 
 
+@pytest.mark.long
 def test_roles_read_the_text_of_extra_variables(playbook: Playbook) -> None:
     run = playbook.run(GOOD, *(f"--extra-vars={name}='{value}'" for name, value in AS_TEXT.items()), playbook=RENDERED)
     assert run.code == 0, run.output
     assert_converted(run.topologies["m1"])
 
 
+@pytest.mark.long
 def test_roles_get_other_spellings_converted(playbook: Playbook, tmp_path: Path) -> None:
     written = "etcd_ready_timeout=2m\netcd_data_directory=/srv/etcd/\netcd_compact=Never\nheal_every=1m\n"
     files = {
@@ -651,11 +666,13 @@ def test_roles_get_other_spellings_converted(playbook: Playbook, tmp_path: Path)
     assert set(re.findall(r"WARNING\]: ([a-z]+_\w+)", run.output)) == {"diagnose_hosts"}
 
 
+@pytest.mark.long
 def test_variable_for_hosts_that_do_not_read_it_is_refused(playbook: Playbook, tmp_path: Path) -> None:
     run = playbook.run(write(tmp_path, {"inventory/hosts": f"{INI}[workers:vars]\naddons_headlamp=true\n"}))
     assert_refused(run, "host w1: addons_headlamp has no effect there")
 
 
+@pytest.mark.long
 def test_extra_variable_that_roles_would_misread_is_refused_with_its_form(playbook: Playbook) -> None:
     run = playbook.run(GOOD, "-e", "etcd_ready_timeout=2m masters_ready_timeout=120 node_clock_skew=2")
     assert_refused(run, "all hosts: etcd_ready_timeout has to be converted")
@@ -698,6 +715,7 @@ def test_converted_values_are_not_printed(playbook: Playbook) -> None:
     assert (run.code, "s3cr3t" in run.output) == (0, False), run.output
 
 
+@pytest.mark.long
 def test_defaults_in_expressions_leave_the_filter_default_alone(playbook: Playbook) -> None:
     given = {
         "cluster_api_endpoint": "api.example.com:{{ cluster_api_port }}",
@@ -707,6 +725,7 @@ def test_defaults_in_expressions_leave_the_filter_default_alone(playbook: Playbo
     assert (topology["api"]["endpoint"], topology["hosts"]["w1"]["zone"]) == ("https://api.example.com:6443", "a")
 
 
+@pytest.mark.long
 def test_fallback_for_the_topology_is_not_judged_in_place_of_the_value(playbook: Playbook) -> None:
     settings = {
         "workers_kubelet_config": {"maxPods": "{{ cluster_topology.dns_port | default('unknown') }}"},
@@ -716,6 +735,7 @@ def test_fallback_for_the_topology_is_not_judged_in_place_of_the_value(playbook:
     assert_refused(run, "all hosts: node_zone cannot be computed, because it is needed before cluster_topology")
 
 
+@pytest.mark.long
 def test_aliases_behind_an_expression_are_refused(playbook: Playbook, tmp_path: Path) -> None:
     bomb: list[Any] = ["a"]
     for _level in range(9):
@@ -732,6 +752,7 @@ def test_aliases_behind_an_expression_are_refused(playbook: Playbook, tmp_path: 
     )
 
 
+@pytest.mark.long
 def test_values_that_cannot_be_computed_or_converted_are_refused(playbook: Playbook) -> None:
     deep: Any = 1
     for _level in range(65):
@@ -750,6 +771,7 @@ def test_values_that_cannot_be_computed_or_converted_are_refused(playbook: Playb
     )
 
 
+@pytest.mark.long
 def test_foreign_variables_are_not_evaluated(playbook: Playbook) -> None:
     foreign = {
         "node_exporter_address": "{{ nothing }}",
@@ -762,6 +784,7 @@ def test_foreign_variables_are_not_evaluated(playbook: Playbook) -> None:
     assert "quorate.kubernetes has no variable monitoring_team." in " ".join(run.output.split())
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("keyword", ["vars: {cluster_name: kubernetes, site: b}", "vars_files: [more.yml]"])
 def test_variables_of_the_play_win_also_if_they_are_the_default(
     playbook: Playbook, tmp_path: Path, keyword: str
@@ -773,6 +796,7 @@ def test_variables_of_the_play_win_also_if_they_are_the_default(
     assert (topology["name"], topology["hosts"]["w1"]["zone"]) == ("kubernetes", "b")
 
 
+@pytest.mark.long
 def test_files_that_ansible_has_read_in_part_are_refused(playbook: Playbook, tmp_path: Path) -> None:
     files = {
         "inventory/hosts": INI + "[etcd]\ne1 ansible_host = 192.0.2.31\n",
@@ -783,6 +807,7 @@ def test_files_that_ansible_has_read_in_part_are_refused(playbook: Playbook, tmp
     )
 
 
+@pytest.mark.long
 def test_variables_that_ansible_does_not_read_are_refused(playbook: Playbook, tmp_path: Path) -> None:
     files = {
         "inventory/hosts": INI,
@@ -796,6 +821,7 @@ def test_variables_that_ansible_does_not_read_are_refused(playbook: Playbook, tm
     )
 
 
+@pytest.mark.long
 def test_hosts_in_subfolders_share_one_folder(playbook: Playbook, tmp_path: Path) -> None:
     masters, _section, workers = INI.partition("[workers]")
     inventory = write(tmp_path, {"inventory/a/hosts": masters, "inventory/b/hosts": f"[workers]{workers}"})
@@ -803,6 +829,7 @@ def test_hosts_in_subfolders_share_one_folder(playbook: Playbook, tmp_path: Path
     assert run.topologies["w1"]["pki"] == [f"{inventory}/pki"] * 2, run.output
 
 
+@pytest.mark.long
 def test_hosts_without_a_file_need_a_place_for_the_cas(playbook: Playbook, tmp_path: Path) -> None:
     add = "- {hosts: localhost, gather_facts: false, tasks: [add_host: {name: m1, ansible_host: 192.0.2.11, groups: [masters, workers]}]}\n"
     play = add + showing({"places": "[pki_admin_kubeconfig, inventory_dir]"}, roles=["pki"])
@@ -811,6 +838,7 @@ def test_hosts_without_a_file_need_a_place_for_the_cas(playbook: Playbook, tmp_p
     assert run.topologies["m1"]["places"] == [f"{tmp_path}/own/admin.kubeconfig", f"{tmp_path}/own"], run.output
 
 
+@pytest.mark.long
 def test_expressions_in_settings_of_other_installers_are_evaluated(playbook: Playbook) -> None:
     given = {
         "ip": "{{ private | default(ansible_host) }}",
@@ -821,6 +849,7 @@ def test_expressions_in_settings_of_other_installers_are_evaluated(playbook: Pla
     assert_refused(run, 'host w1: ip is "198.51.100.1" and would have no effect')
 
 
+@pytest.mark.long
 def test_empty_lists_and_mappings_in_extra_variables_are_the_default(playbook: Playbook) -> None:
     run = playbook.run(
         GOOD, "-e", '{"masters_api_server_flags": null, "masters_admission_plugins": null}', playbook=RENDERED
@@ -832,6 +861,7 @@ def test_empty_lists_and_mappings_in_extra_variables_are_the_default(playbook: P
     )
 
 
+@pytest.mark.long
 def test_folders_of_another_role_work_in_expressions(playbook: Playbook, tmp_path: Path) -> None:
     given = {"etcd_snapshot_destination": "{{ pki_archive_directory }}/etcd"}
     run = playbook.run(
@@ -840,6 +870,7 @@ def test_folders_of_another_role_work_in_expressions(playbook: Playbook, tmp_pat
     assert run.topologies["m1"]["to"] == f"{tmp_path}/snapshots/etcd", run.output
 
 
+@pytest.mark.long
 def test_a_refusal_of_found_addresses_does_not_deny_that_hosts_were_read(playbook: Playbook) -> None:
     again = """
 - hosts: localhost
@@ -888,6 +919,7 @@ def test_backup_refuses_an_empty_passphrase(playbook: Playbook) -> None:
     assert_refused(run, "all hosts: pki_archive_passphrase is empty")
 
 
+@pytest.mark.long
 def test_empty_limit_is_refused(playbook: Playbook) -> None:
     assert_refused(playbook.run(GOOD, "--limit="), "--limit: it is empty")
 
@@ -952,6 +984,7 @@ def test_manifests_are_read_before_any_connection(playbook: Playbook, tmp_path: 
     assert "918273645" not in run.output
 
 
+@pytest.mark.long
 def test_playbook_that_applies_no_manifests_does_not_need_them(playbook: Playbook) -> None:
     run = playbook.run(
         {**GOOD, "all": {"vars": {"addons_files": ["gone"]}}}, playbook="- import_playbook: quorate.kubernetes.status"
@@ -959,6 +992,7 @@ def test_playbook_that_applies_no_manifests_does_not_need_them(playbook: Playboo
     assert (run.connected, "addons_files" in run.output) == (True, False), run.output
 
 
+@pytest.mark.long
 def test_partial_answer_of_a_dynamic_inventory_is_named(playbook: Playbook) -> None:
     workers = {
         "null": {"ansible_host": "203.0.113.1", "node_address": "{{ private_ip }}", "private_ip": None},
