@@ -1,4 +1,4 @@
-"""Compares a build, a patch release and a minor upgrade with kubeadm: python -m tests.bench.kubeadm. docs/tested.md has the method."""
+"""Compares a build, a patch release and a minor upgrade with kubeadm: python -m tests.bench.kubeadm. lab/README.md has the method."""
 
 from __future__ import annotations
 
