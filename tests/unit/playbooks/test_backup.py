@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from ansible_collections.quorate.kubernetes.plugins.plugin_utils._common._formats import _vault
-from tests.bench.played.cluster import Cluster
+from tests.bench.played.cluster import ROOT, Cluster
 from tests.manual.reader import blocks
 
 pytestmark = pytest.mark.long
@@ -61,11 +61,13 @@ def test_restore_stops_for_a_newer_snapshot_of_a_member_and_takes_it_by_its_name
 
 
 def test_backup_of_the_readme_restores_on_a_fresh_machine_and_empty_hosts(cluster, tmp_path):
-    inventory, commands = (block.text.replace("~", str(tmp_path)) for block in blocks("readme-build"))
-    cluster.variables["pki_archive_passphrase"] = yaml.safe_load(inventory)["all"]["vars"]["pki_archive_passphrase"]
+    example = (ROOT / "examples/cluster/inventory/group_vars/all.yml").read_text().replace("~", str(tmp_path))
+    cluster.variables["pki_archive_passphrase"] = yaml.safe_load(example)["pki_archive_passphrase"]
+    [installation] = blocks("readme-install")
+    [create_passphrase] = [line for line in installation.text.splitlines() if "cluster.passphrase" in line]
     # The file does not exist yet.
     cluster.playbook("site").ok()
-    subprocess.run(["sh", "-c", commands.splitlines()[-2]], check=True)
+    subprocess.run(["sh", "-c", create_passphrase.replace("~", str(tmp_path))], check=True)
     passphrase = (tmp_path / "cluster.passphrase").read_text().strip()
     assert passphrase not in cluster.playbook("backup", "-vvv").ok().output
 
