@@ -82,9 +82,9 @@ import os
 import secrets
 import shutil
 import signal
-import subprocess
 import time
 from collections.abc import Iterator
+from subprocess import Popen
 from typing import Any
 
 from ..module_utils import _diff, _module
@@ -240,7 +240,7 @@ class ThrowawayEtcd:
         )
         return [self.find_binary(), *arguments]
 
-    def _get(self, server: subprocess.Popen[bytes], name: str, *options: str) -> dict[str, Any]:
+    def _get(self, server: Popen[bytes], name: str, *options: str) -> dict[str, Any]:
         """Run C(etcdctl get), and retry until etcd has started."""
         client = _client.EtcdClient(_client.EtcdConnection.from_params(self._params))
         deadline = time.monotonic() + self._timeout
