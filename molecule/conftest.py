@@ -18,6 +18,7 @@ from testinfra.host import Host
 
 from lab import paths, platform, versions
 from tests.cluster.api import Api, connect
+from tests.cluster.colleague import Colleague
 from tests.cluster.etcd import EVENTS_CLIENT, OPERATOR, all_voters, member_roles, operator_context
 from tests.cluster.history_probe import HistoryProbe
 from tests.cluster.hosts import run_command
@@ -234,6 +235,22 @@ def editing_reader(reader: Reader, inventory: Path) -> Reader:
     for path in sorted(inventory.glob("group_vars/all/*.yml")):
         editor.set(**yaml.safe_load(path.read_text(encoding="utf-8")))
     return editor
+
+
+@pytest.fixture
+def anna(tmp_path: Path, inventory: Path) -> Iterator[Colleague]:
+    """An operator with her own copy of the inventory. Her run ends with the test."""
+    colleague = Colleague(tmp_path / "anna", inventory)
+    yield colleague
+    colleague.crash()
+
+
+@pytest.fixture
+def bert(tmp_path: Path, inventory: Path) -> Iterator[Colleague]:
+    """A second operator, like `anna`."""
+    colleague = Colleague(tmp_path / "bert", inventory)
+    yield colleague
+    colleague.crash()
 
 
 @pytest.fixture(scope="session")

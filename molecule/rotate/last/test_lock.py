@@ -10,7 +10,6 @@ import re
 import pytest
 
 from tests.cluster.availability import assert_available
-from tests.cluster.colleague import Colleague
 from tests.cluster.hosts import run_command, start_times
 from tests.cluster.playbook import assert_ok, assert_unchanged, kill_process_tree
 from tests.cluster.wait import wait_until
@@ -20,18 +19,6 @@ pytestmark = pytest.mark.usefixtures("healthy_cluster")
 MASTERS = ["m1", "m2", "m3"]
 CLAIMS = "/run/quorate-lock"
 FLAGS = {"masters_api_server_flags": {"event-ttl": "2h0m7s"}}
-
-
-@pytest.fixture
-def anna(tmp_path, inventory):
-    yield (one := Colleague(tmp_path / "anna", inventory))
-    one.crash()
-
-
-@pytest.fixture
-def bert(tmp_path, inventory):
-    yield (one := Colleague(tmp_path / "bert", inventory))
-    one.crash()
 
 
 def claimed(hosts):

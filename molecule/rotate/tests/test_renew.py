@@ -14,6 +14,7 @@ from tests.cluster.expiry import expire_certificates
 from tests.cluster.hosts import run_parallel, start_times
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok, assert_unchanged, run_playbook
+from tests.cluster.workload import is_ready
 from tests.manual.reader import Reader
 
 pytestmark = pytest.mark.usefixtures("healthy_cluster")
@@ -53,10 +54,4 @@ def test_one_run_recovers_a_cluster_with_expired_certificates(
         api.get("/api/v1/nodes")
     assert_ok(run_playbook("site", inventory=inventory))
     nodes = api.get("/api/v1/nodes")["items"]
-    ready = [
-        condition["status"]
-        for node in nodes
-        for condition in node["status"]["conditions"]
-        if condition["type"] == "Ready"
-    ]
-    assert ready == ["True"] * len(hosts)
+    assert [is_ready(node) for node in nodes] == [True] * len(hosts)

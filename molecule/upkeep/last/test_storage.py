@@ -13,7 +13,6 @@ from pathlib import Path
 import pytest
 
 from lab import paths
-from tests.cluster.colleague import Colleague
 from tests.cluster.hosts import run_command
 from tests.cluster.lab_command import run_lab_command
 from tests.cluster.playbook import assert_ok
@@ -23,18 +22,6 @@ pytestmark = pytest.mark.usefixtures("healthy_cluster")
 
 SECRETS = "/api/v1/namespaces/default/secrets"
 CLAIMS = "/run/quorate-lock"
-
-
-@pytest.fixture
-def anna(tmp_path, inventory):
-    yield (one := Colleague(tmp_path / "anna", inventory))
-    one.crash()
-
-
-@pytest.fixture
-def bert(tmp_path, inventory):
-    yield (one := Colleague(tmp_path / "bert", inventory))
-    one.crash()
 
 
 def test_sftp_server_gets_keys_and_snapshot(anna, hosts, addresses, tmp_path):
