@@ -19,7 +19,9 @@ from .ssh import pipe_file, ssh_command
 
 ADDRESS = "192.168.77.51"
 VIRTUAL_ENVIRONMENT = "/opt/ansible"
-INVENTORY = "/srv/inventory"
+# The working directory of all commands. As in the manual, it has ansible.cfg and the inventory.
+DIRECTORY = "/srv"
+INVENTORY = f"{DIRECTORY}/inventory"
 HOSTS_FILE = "control.yml"
 COLLECTIONS = "/usr/share/ansible/collections/ansible_collections"
 # The Python of the host, and the newest ansible-core for it.
@@ -50,7 +52,7 @@ def create(folder: Path, *, inventory: Path, programs: list[str]) -> None:
     archive = folder / "control.tar"
     with tarfile.open(archive, "w", dereference=True) as tar:
         tar.add(program, f"{VIRTUAL_ENVIRONMENT}/bin/ansible-playbook")
-        tar.add(configuration, "/etc/ansible/ansible.cfg")
+        tar.add(configuration, f"{DIRECTORY}/ansible.cfg")
         tar.add(ansible_environment(ANSIBLE_VERSION) / PACKAGES, f"{VIRTUAL_ENVIRONMENT}/{PACKAGES}")
         tar.add(install_collection(folder), COLLECTIONS)
         tar.add(inventory, INVENTORY)
@@ -71,7 +73,8 @@ def _run_lab(*words: str) -> None:
 
 def run_command(command: str) -> str:
     """Run a command on the control node, which has to succeed, and return its output."""
-    result = subprocess.run([*ssh_command(ADDRESS), command], capture_output=True, text=True, check=False, timeout=600)
+    words = [*ssh_command(ADDRESS), f"cd {DIRECTORY}; {command}"]
+    result = subprocess.run(words, capture_output=True, text=True, check=False, timeout=600)
     assert result.returncode == 0, f"{command}: {result.stdout}{result.stderr}"
     return result.stdout
 
@@ -79,5 +82,4 @@ def run_command(command: str) -> str:
 def type_blocks(to_type: Sequence[Block]) -> str:
     """Type blocks of the manual beside the inventory, and return their output. root needs no password for `sudo`."""
     commands = "".join(block.text for block in to_type)
-    prepare = f"cd {Path(INVENTORY).parent} && export PATH={VIRTUAL_ENVIRONMENT}/bin:$PATH"
-    return run_command(f"{prepare} && yes '' | bash -e -c {shlex.quote(commands)}")
+    return run_command(f"export PATH={VIRTUAL_ENVIRONMENT}/bin:$PATH && yes '' | bash -e -c {shlex.quote(commands)}")
