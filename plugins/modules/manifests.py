@@ -494,7 +494,7 @@ class Manifests:
             plural, namespaced = self._defined[version, kind]
             return _client.Resource(_client.build_group_prefix(version), plural, namespaced)
         raise _client.KubernetesError(
-            f"this cluster knows no kind {kind} of {version}. Is the version right, or is a CRD missing?",
+            f"this cluster knows no kind {kind} of {version}. Correct the version, or add the missing CRD",
             status=404,
         )
 

@@ -465,7 +465,7 @@ class Client:
             return response.status, response.read().decode("utf-8", "replace")
         except ssl.SSLCertVerificationError as error:
             self.close()
-            problem = f"{self.server} is not trusted: {error.verify_message}. Is it this cluster's API server?"
+            problem = f"{self.server} is not trusted: {error.verify_message}. It may belong to another cluster"
             raise KubernetesError(problem, reason=UNSENT) from error
         except (OSError, http.client.HTTPException) as error:
             self.close()
@@ -587,7 +587,7 @@ def _is_retryable(status: int, text: str) -> bool:
 def _describe_response(status: int, text: str) -> str:
     explanation = " ".join(text.split())[:2000] or "no explanation"
     if status == 0:
-        return f"no answer ({explanation}). Does kube-apiserver run on this host?"
+        return f"no answer ({explanation}). Check that kube-apiserver runs on this host"
     return f"{explanation} (HTTP {status})"
 
 

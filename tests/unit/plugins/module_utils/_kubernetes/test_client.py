@@ -177,7 +177,7 @@ def test_error_contains_the_request_and_the_message_of_the_api() -> None:
 def test_no_server() -> None:
     client = _client.Client("http://127.0.0.1:1", context=None, retry_seconds=0)
     assert not client.is_reachable()
-    with pytest.raises(_client.KubernetesError, match=r"Does kube-apiserver run on this host\?") as error:
+    with pytest.raises(_client.KubernetesError, match="Check that kube-apiserver runs on this host") as error:
         client.get(path_of("/a"))
     assert error.value.status == 0
     with pytest.raises(_client.KubernetesError, match="did not get ready within 0 s"):
