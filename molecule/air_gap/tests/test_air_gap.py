@@ -226,7 +226,9 @@ def test_control_node_installs_ansible_from_the_bundle(reader, addresses, far_si
     pipe_file(addresses["control"], file=tmp_path / "luggage.tar", command="tar -xf - -C /")
     pipe_file(addresses["control"], file=reader.directory / "bundle.tar", command=f"cat > {DIRECTORY}/bundle.tar")
     assert_ok(far_side(blocks("air_gap")[0].text, activate=False))
-    assert "Warning" not in assert_ok(far_side(f"{PLAYBOOK}check_bundle")).output
+    run = assert_ok(far_side(f"{PLAYBOOK}check_bundle"))
+    # Ansible's own code can cause a DeprecationWarning of Python.
+    assert re.findall(r"\bWarning.*", run.output) == []
 
 
 def test_host_without_a_route_to_services_stops_the_run_before_any_change(hosts, far_side, at_first):
