@@ -49,8 +49,8 @@ RUNNING_SHARE = 1 / 3
 # With cgroup v1, all containers of podman together get as much processor time as one process of this machine, such as a fork of Ansible.
 # Then etcd and the API servers miss their deadlines. Real servers have their own processors, so the hosts get the weight of 20 processes.
 CPU_SHARES = Path("/sys/fs/cgroup/cpu/libpod_parent/cpu.shares")
-DEFAULT_WEIGHT = 1024
-HOSTS_WEIGHT = 20 * DEFAULT_WEIGHT
+PROCESS_WEIGHT = 1024
+HOSTS_WEIGHT = 20 * PROCESS_WEIGHT
 
 T = TypeVar("T")
 
@@ -103,7 +103,7 @@ class Lab:
         parallel(self._remove, [old for old, _why in todo.remove])
         parallel(lambda host: self._create(host, inventory=inventory, image_name=images[host.kind]), todo.create)
         self._start_or_replace(todo, inventory=inventory, images=images)
-        set_weight_of_hosts(HOSTS_WEIGHT)
+        set_weight_of_hosts()
         parallel(self._wait_for_ssh, todo.create)
         self._check_forwarding(todo.create)
         verbs = {"created": todo.create, "started": todo.start, "unchanged": todo.unchanged}
@@ -344,13 +344,13 @@ def get_bridge(network: str) -> str:
     return podman("network", "inspect", "--format", "{{.NetworkInterface}}", network).strip()
 
 
-def set_weight_of_hosts(weight: int) -> None:
+def set_weight_of_hosts() -> None:
     """Set the share of processor time that all hosts have together. See CPU_SHARES."""
     if CPU_SHARES.exists():
-        run(as_root(["sh", "-c", f"echo {weight} > {CPU_SHARES}"]))
+        run(as_root(["sh", "-c", f"echo {HOSTS_WEIGHT} > {CPU_SHARES}"]))
 
 
 def give_priority_of_hosts(pid: int) -> None:
     """Let a process of this machine share the processor time of the hosts. Otherwise it hardly runs while they are busy. See CPU_SHARES."""
-    if CPU_SHARES.exists() and int(CPU_SHARES.read_text(encoding="utf-8")) > DEFAULT_WEIGHT:
+    if CPU_SHARES.exists():
         run(as_root(["sh", "-c", f"echo {pid} > {CPU_SHARES.with_name('cgroup.procs')}"]))

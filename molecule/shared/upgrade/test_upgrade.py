@@ -7,7 +7,7 @@ import json
 import re
 import ssl
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -15,7 +15,6 @@ from typing import Any
 import pytest
 from testinfra.host import Host
 
-from lab import podman
 from lab import versions as lab_versions
 from tests.cluster import applications
 from tests.cluster.api import Api
@@ -45,14 +44,6 @@ APPLICATION_READS = 7
 MAX_MODULES = 30 + APPLICATION_READS
 # Caches of file digests. Check mode updates them too.
 CACHE_FILES = ("/var/lib/quorate/digests.json", "/var/lib/quorate/artifact_digests.json")
-
-
-@pytest.fixture(scope="module", autouse=True)
-def _without_weights() -> Iterator[None]:
-    """Neither the hosts nor the clients get more processor time than other processes."""
-    podman.set_weight_of_hosts(podman.DEFAULT_WEIGHT)
-    yield
-    podman.set_weight_of_hosts(podman.HOSTS_WEIGHT)
 
 
 @pytest.fixture(scope="module")
